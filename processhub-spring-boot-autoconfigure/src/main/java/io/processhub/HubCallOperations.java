@@ -258,10 +258,11 @@ public interface HubCallOperations {
      * and from it in every status, and the pauses that it has set. For a group, it is the
      * messages and pauses. The states of other children are not searched.
      * <p>
-     * This member works in batches, independently of the caller's transaction, until it
+     * A worker erases in batches, independently of the caller's transaction, until it
      * finds nothing more. Running work of a selected entity is interrupted if it does not
-     * end soon. If another child is executing a selected message, the erasure waits for
-     * it. A later call or message creates a new entity, so stop that traffic first.
+     * end soon. If another child is executing a selected message, the erasure cancels it
+     * and waits for it. No other selected message begins. A later call or message creates
+     * a new entity, so stop that traffic first.
      * <p>
      * An erasure is not atomic. Repeat it if it fails or this member crashes.
      * @param selector what to erase
@@ -270,8 +271,8 @@ public interface HubCallOperations {
      * minutes without progress.
      * @throws IllegalArgumentException if no member has the entity type, or the ID is too
      * long
-     * @throws ProcessHubException if this member is not running, has no quorum or only
-     * calls
+     * @throws ProcessHubException if this member is not running or has no quorum, or a
+     * worker runs a version without this method
      */
     default CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
         throw new UnsupportedOperationException("erase");

@@ -108,6 +108,15 @@ final class Audit {
                     json));
     }
 
+    /** Return the rows of entities and messages that contain a text. */
+    List<String> findRowsWith(String text) {
+        String prefix = this.database.tablePrefix();
+        return retry(() -> this.database.jdbc()
+            .queryForList("select line from (select child_key as line from " + prefix
+                    + "ENTITY union all select m::text from " + prefix
+                    + "MESSAGE m) lines where position(? in line) > 0", String.class, text));
+    }
+
     String storedJson(Target target) {
         return retry(() -> this.database.jdbc()
             .queryForObject("select convert_from(content, 'UTF8') from " + this.database.tablePrefix()

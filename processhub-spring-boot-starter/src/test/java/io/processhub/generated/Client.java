@@ -1,6 +1,7 @@
 package io.processhub.generated;
 
 import java.io.Serializable;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
@@ -120,9 +121,13 @@ final class Client {
     }
 
     private String send(Request request) {
+        return send(request, this.run.bound());
+    }
+
+    private String send(Request request, Duration bound) {
         Instant begin = Instant.now();
         String reply = this.run.members().execute(this.run.caller(this.random), request);
-        this.run.assertInTime("a reply to " + this.name + ": " + reply, begin, this.run.bound());
+        this.run.assertInTime("a reply to " + this.name + ": " + reply, begin, bound);
         if (reply.startsWith("error") && !plan().isDisruptive()) {
             assertThat(reply).as("a request of %s without a fault", this.name).contains(Work.FAILURE);
         }
@@ -152,10 +157,23 @@ final class Client {
 
     /** Repeat an idempotent request until it succeeds. */
     String retry(Request request) {
+        return retry(request, this.run.bound());
+    }
+
+    /**
+     * Repeat an erasure until it succeeds, and check that no row has a name. It takes up
+     * to three passes, each of which counts as a step.
+     */
+    void erase(Action erasure, String name) {
+        retry(run(erasure), this.run.bound().multipliedBy(3));
+        assertThat(audit().findRowsWith(name)).as("the rows of the erased %s", name).isEmpty();
+    }
+
+    private String retry(Request request, Duration bound) {
         AtomicReference<String> reply = new AtomicReference<>();
         try {
-            await("a request of " + this.name + " succeeds", () -> {
-                reply.set(send(request));
+            this.run.await("a request of " + this.name + " succeeds", bound, () -> {
+                reply.set(send(request, bound));
                 return !reply.get().startsWith("error");
             });
         }

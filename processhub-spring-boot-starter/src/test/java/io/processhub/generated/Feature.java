@@ -124,6 +124,19 @@ enum Feature {
     /** The audit shows that the entities with similar IDs lose nothing. */
     ERASURES((client, shared) -> {
         Work work = client.work();
+        if (client.random(3) == 0) {
+            String group = "erased-" + work.id();
+            client.request((hub, _) -> hub.send(shared.message(work).inGroup(group)));
+            client.await(work + " begins", () -> !client.journal().find(Kind.BEGAN, work.id()).isEmpty());
+            client.erase((hub) -> hub.erase(ErasureSelector.ofGroup(group)).join(), group);
+            if (!client.plan().isDisruptive()) {
+                assertThat(client.journal().find(Kind.RETURNED, work.id()).size()
+                        + client.journal().find(Kind.THREW, work.id()).size())
+                    .as("the ended attempts of the erased %s", work)
+                    .isEqualTo(client.journal().find(Kind.BEGAN, work.id()).size());
+            }
+            return;
+        }
         Work delayed = client.work();
         Target target = shared.sibling("erased-" + work.id());
         boolean byPrefix = client.random(2) == 0;
@@ -131,14 +144,13 @@ enum Feature {
         client.audit().expectCommits(delayed, 0);
         client.retry((hub, _) -> target.call(hub, work.id()).perform(work));
         client.retry((hub, _) -> hub.send(target.message(delayed).named("erased").after(Duration.ofDays(1))));
-        client.retry(Client.run(
+        client.erase(
                 (hub) -> hub
                     .erase(byPrefix ? ErasureSelector.ofPrefix(target.type(), target.id())
                             : ErasureSelector.ofEntity(target.type(), target.id()))
-                    .join()));
+                    .join(),
+                target.id());
         assertThat(client.retry((hub, _) -> target.stored(hub).find(target.id()))).isEqualTo("Optional.empty");
-        client.await("the messages of " + target.id() + " are erased",
-                () -> !client.audit().hasPendingMessages(target.key()));
     }),
 
     /** A state keeps the field of a newer version of the application. */

@@ -331,6 +331,7 @@ final class Run implements AutoCloseable {
     private int groups(int entities) {
         return 1 + (this.plan.has(Feature.GROUPED_MESSAGES) ? 2 : 0)
                 + (this.plan.has(Feature.POSTPONED_MESSAGES) ? entities : 0)
+                + (this.plan.has(Feature.ERASURES) ? entities : 0)
                 + (this.plan.has(Feature.PAUSED_MESSAGES) ? entities : 0);
     }
 

@@ -17,6 +17,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
@@ -412,7 +413,7 @@ public final class HubCoordinator {
             }
             case Message.Operate _, Message.PollSource _, Message.SourcePolled _, Message.Watching _, Message.Stalls _,
                     Message.PollWorker _, Message.WorkerStatus _, Message.RegistryBuckets _, CallMessage _,
-                    EntityMessage _, LimitMessage _ -> {
+                    EntityMessage _, ErasureMessage _, LimitMessage _ -> {
                 // These messages bypass the coordinator.
             }
         }

@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
@@ -113,6 +114,11 @@ public final class Entities {
     /** Return the condition of the passivated entities' alarms that this member polls. */
     public AlarmStatus alarms() {
         return this.pollers.stream().map((poller) -> poller.status).reduce(AlarmStatus.NONE, AlarmStatus::plus);
+    }
+
+    /** Return the entities whose activation for an alarm is queued or in flight. */
+    public Stream<ChildKey> activating() {
+        return this.activating.stream();
     }
 
     /** The entity may be deleted while its activation is queued. */

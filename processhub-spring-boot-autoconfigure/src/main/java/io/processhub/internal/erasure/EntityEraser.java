@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.entity.EntityMaintenance;
-import io.processhub.internal.mailbox.HubCommand;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.DurableStateStore;
@@ -18,9 +20,9 @@ import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.ErasureStore.EntityRow;
 import io.processhub.internal.store.HubStores;
+import io.processhub.internal.store.KeyOwners;
 import io.processhub.internal.store.StateCopy;
 import io.processhub.internal.store.StateQueries;
-import io.processhub.internal.type.ChildClient;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
@@ -59,29 +61,46 @@ final class EntityEraser {
         return this.called.size() + this.passivated;
     }
 
-    void erase(Pass pass) {
-        for (String type : types()) {
-            deleteByCalls(this.host.listActive(this.scope.prefixIn(type)), pass);
+    List<ChildKey> listActive() {
+        return definedTypes().stream()
+            .flatMap((type) -> this.host.listActive(this.scope.prefixIn(EntityKeys.PREFIX, type)).stream())
+            .filter((key) -> this.scope.hasEntity(key.value()))
+            .toList();
+    }
+
+    void eraseStored(Pass pass) {
+        for (String type : definedTypes()) {
             deleteByCalls(findRemembered(type), pass);
             eraseWithoutRows(type, pass);
-            if (this.store != null) {
-                eraseRows(this.store, type, pass);
-            }
+        }
+        Set<String> types = types(EntityKeys.PREFIX);
+        ErasureStore rows = this.store;
+        ChildKey single = this.scope.single();
+        if (rows != null && single != null) {
+            eraseRows(rows, single, pass);
+        }
+        else if (rows != null) {
+            types.forEach((type) -> eraseRows(rows, this.scope.prefixIn(EntityKeys.PREFIX, type), pass));
+            // These come second, because the passivation of an empty entity adds one.
+            types(KeyOwners.PREFIX)
+                .forEach((type) -> eraseRows(rows, this.scope.prefixIn(KeyOwners.PREFIX, type), pass));
+        }
+        for (String type : types) {
             pass.add(this.maintenance.eraseRetentionPosition(type, this.host.texts(), this.scope::hasEntity) ? 1 : 0);
         }
     }
 
-    private Set<String> types() {
-        Set<String> types = new TreeSet<>();
+    private Set<String> definedTypes() {
         String given = this.scope.selector().type();
-        if (given != null) {
-            types.add(given);
-        }
-        else if (this.scope.selector().prefix() != null) {
-            types.addAll(this.host.entityTypes());
-            if (this.store != null) {
-                types.addAll(this.store.findTypes());
-            }
+        return (given != null) ? Set.of(given)
+                : (this.scope.selector().prefix() != null) ? this.host.entityTypes() : Set.of();
+    }
+
+    /** Return the selected types, including those that only the database has. */
+    private Set<String> types(String root) {
+        Set<String> types = new TreeSet<>(definedTypes());
+        if (this.store != null && this.scope.selector().type() == null && this.scope.selector().prefix() != null) {
+            types.addAll(this.store.findTypes(root));
         }
         return types;
     }
@@ -97,7 +116,10 @@ final class EntityEraser {
         }
         ChildKey single = this.scope.single();
         List<ChildKey> ranges = (single != null) ? List.of(EntityRanges.of(single)) : EntityRanges.allOf(type);
-        return ranges.stream().flatMap((range) -> this.host.rememberedIn(range).stream()).toList();
+        return ranges.stream()
+            .gather(Gatherers.mapConcurrent(ranges.size(), this.host::rememberedIn))
+            .flatMap(List::stream)
+            .toList();
     }
 
     /** Erase the states in memory or in a custom store. */
@@ -123,7 +145,8 @@ final class EntityEraser {
         List<ChildKey> page = List.of();
         do {
             String after = page.isEmpty() ? "" : page.getLast().value();
-            page = catalog.list(new EntityCatalog.Range(this.scope.prefixIn(type), after, PAGE.get()))
+            page = catalog
+                .list(new EntityCatalog.Range(this.scope.prefixIn(EntityKeys.PREFIX, type), after, PAGE.get()))
                 .stream()
                 .map(EntityCatalog.Listed::key)
                 .toList();
@@ -132,34 +155,38 @@ final class EntityEraser {
         while (page.size() == PAGE.get());
     }
 
-    private void deleteByCalls(List<ChildKey> candidates, Pass pass) {
+    void deleteByCalls(List<ChildKey> candidates, Pass pass) {
         Stream<ChildKey> selected = candidates.stream().filter((key) -> this.scope.hasEntity(key.value())).distinct();
         for (List<ChildKey> page : selected.gather(Gatherers.windowFixed(PAGE.get())).toList()) {
             this.host.requireChanges();
             pass.add(page.size());
-            this.called.addAll(pass.send(this.host, page, HubCommand.DELETE, ChildClient.TIMEOUT));
+            this.called.addAll(page);
+            try {
+                CompletableFuture.allOf(page.stream().map(this.host::delete).toArray(CompletableFuture[]::new)).join();
+            }
+            catch (CompletionException ex) {
+                pass.failed(Objects.requireNonNullElse(ex.getCause(), ex));
+            }
             // This interrupts work that has blocked the call. It also waits for the
             // deleted instances, which the next pass would otherwise activate again.
             this.host.passivate(page);
         }
     }
 
-    private void eraseRows(ErasureStore rows, String type, Pass pass) {
-        ChildKey single = this.scope.single();
-        if (single != null) {
-            EntityRow row = rows.findEntity(single);
-            if (row != null) {
-                deleteRows(rows, List.of(row), pass);
-            }
-            else {
-                rows.deleteKeys(single);
-            }
-            return;
+    private void eraseRows(ErasureStore rows, ChildKey entity, Pass pass) {
+        List<EntityRow> found = rows.findEntity(entity);
+        if (found.isEmpty()) {
+            // An earlier version does not name the owners of keys.
+            rows.deleteKeys(entity);
         }
+        deleteRows(rows, found, pass);
+    }
+
+    private void eraseRows(ErasureStore rows, String prefix, Pass pass) {
         List<EntityRow> page = List.of();
         do {
             this.host.requireChanges();
-            page = rows.readEntities(this.scope.prefixIn(type), page.isEmpty() ? null : page.getLast(), PAGE.get());
+            page = rows.readEntities(prefix, page.isEmpty() ? null : page.getLast(), PAGE.get());
             deleteRows(rows, page, pass);
         }
         while (page.size() == PAGE.get());
@@ -170,13 +197,19 @@ final class EntityEraser {
      * instance is left with the state of a deleted row.
      */
     private void deleteRows(ErasureStore rows, List<EntityRow> page, Pass pass) {
-        List<EntityRow> selected = page.stream().filter((row) -> this.scope.hasEntity(row.key().value())).toList();
+        List<EntityRow> selected = page.stream()
+            .filter((row) -> this.scope.hasEntity(KeyOwners.entityOf(row.key()).value()))
+            .toList();
         pass.add(selected.size());
-        Set<ChildKey> active = this.host.findActive(selected.stream().map(EntityRow::key).toList());
-        this.passivated += rows.deleteEntities(selected.stream().filter((row) -> !active.contains(row.key())).toList())
-            .stream()
-            .filter((key) -> !this.called.contains(key))
-            .count();
+        Set<ChildKey> active = this.host
+            .findActive(selected.stream().map(EntityRow::key).filter(EntityKeys::isEntity).toList());
+        for (ChildKey key : rows
+            .deleteEntities(selected.stream().filter((row) -> !active.contains(row.key())).toList())) {
+            if (EntityKeys.isEntity(key)) {
+                this.passivated += this.called.contains(key) ? 0 : 1;
+                this.host.deleted(key);
+            }
+        }
     }
 
 }

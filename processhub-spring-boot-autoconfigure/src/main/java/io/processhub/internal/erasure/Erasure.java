@@ -7,9 +7,11 @@ import java.util.Set;
 import io.processhub.ErasureResult;
 import io.processhub.ErasureSelector;
 import io.processhub.HubNotRunningException;
+import io.processhub.Member;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.HubStores;
@@ -23,11 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Erasure {
 
-    /**
-     * How long a message or an alarm can begin after it was read, and the time that is
-     * left for storing the outcome of finished work.
-     */
-    private static final Duration SETTLE_TIME = Duration.ofSeconds(1);
+    private static final Duration PAUSE = Duration.ofMillis(250);
+
+    /** How long unfinished work delays the next pass, which may have to cancel it. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     /** Outlasts a takeover or a restart of the database. */
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
@@ -45,19 +46,8 @@ public final class Erasure {
 
     private final @Nullable MessageEraser messages;
 
-    /**
-     * Create an erasure. No store is accessed yet.
-     * @throws IllegalArgumentException if the type is unknown, or the ID is too long
-     */
     public Erasure(ErasureSelector selector, ErasureHost host, EntityMaintenance maintenance) {
-        String type = selector.type();
-        if (type != null && !host.entityTypes().contains(type)) {
-            throw new IllegalArgumentException("type: " + type + " (expected: an entity type that some member has)"
-                    + Suggestion.didYouMean(type, List.copyOf(host.entityTypes())));
-        }
         ErasureScope scope = new ErasureScope(selector);
-        // Creating the key checks the length of the ID.
-        var _ = scope.single();
         this.selector = selector;
         this.host = host;
         this.stores = maintenance.settings().store();
@@ -67,29 +57,56 @@ public final class Erasure {
         this.messages = (store != null) ? new MessageEraser(scope, store, host) : null;
     }
 
+    /**
+     * Check a selector without accessing a store.
+     * @throws IllegalArgumentException if the type is unknown, or the ID is too long
+     * @throws ProcessHubException if a worker could not take part
+     */
+    public static void validate(ErasureSelector selector, ErasureHost host) {
+        String type = selector.type();
+        if (type != null && !host.entityTypes().contains(type)) {
+            throw new IllegalArgumentException("type: " + type + " (expected: an entity type that some member has)"
+                    + Suggestion.didYouMean(type, List.copyOf(host.entityTypes())));
+        }
+        // Creating the key checks the length of the ID.
+        var _ = new ErasureScope(selector).single();
+        for (Member worker : host.workers()) {
+            if (!host.supportsErasure(worker)) {
+                throw new ProcessHubException("Cannot erase " + selector + ", because member " + worker.id()
+                        + " runs an earlier version of ProcessHub, whose work could store the data again. Upgrade it first.");
+            }
+        }
+    }
+
     /** Erase the selected data. This method blocks. */
-    public ErasureResult run() {
+    public ErasureResult run(ErasureRequests requests) {
         String obstacle = findObstacle();
         if (obstacle != null) {
             throw new ProcessHubException("Cannot erase " + this.selector + ", because " + obstacle + ".");
         }
+        try (ErasureRequests.Exchange workers = requests.open(this.selector)) {
+            repeatPasses(workers);
+        }
+        return (this.messages != null)
+                ? new ErasureResult(this.entities.entities(), this.messages.messages(), this.messages.pauses())
+                : new ErasureResult(this.entities.entities(), 0, 0);
+    }
+
+    private void repeatPasses(ErasureRequests.Exchange workers) {
         long fewest = Long.MAX_VALUE;
         long progressedAt = Time.nanos();
         int stalled = 0;
-        for (Pass pass = runPass(); !pass.isClean(); pass = runPass()) {
+        for (Pass pass = runPass(workers, Duration.ZERO); !pass.isClean(); pass = runPass(workers, MAX_WAIT)) {
             if (pass.found() > 0 && pass.found() < fewest) {
                 fewest = pass.found();
                 progressedAt = Time.nanos();
                 stalled = 0;
             }
             else if (++stalled >= MIN_STALLED_PASSES && Time.since(progressedAt).compareTo(STALL_TIMEOUT) > 0) {
-                throw incomplete(pass.failure());
+                throw incomplete(this.selector, pass.failure());
             }
-            settle();
+            pause(this.selector);
         }
-        return (this.messages != null)
-                ? new ErasureResult(this.entities.entities(), this.messages.messages(), this.messages.pauses())
-                : new ErasureResult(this.entities.entities(), 0, 0);
     }
 
     private @Nullable String findObstacle() {
@@ -110,19 +127,24 @@ public final class Erasure {
         return this.stores.findEncodingProblem(this.selector.toString());
     }
 
-    private Pass runPass() {
+    /**
+     * Look for running work before looking for its results. If neither exists, only a new
+     * call or message can store selected data.
+     */
+    private Pass runPass(ErasureRequests.Exchange workers, Duration wait) {
         Pass pass = new Pass();
         try {
-            this.host.requireChanges();
+            awaitWork(workers, wait, pass);
+            boolean anyActive = !this.entities.listActive().isEmpty();
             if (this.messages != null) {
-                if (this.messages.awaitReceivers(pass)) {
-                    settle();
-                }
-                // Messages come first, because they would activate the entities again.
-                this.messages.eraseMessages(pass);
+                this.messages.eraseMessages(workers, pass);
             }
-            this.entities.erase(pass);
-            // Pauses come last, because they may hold back selected messages.
+            if (anyActive) {
+                pass.add(1);
+                this.entities.deleteByCalls(this.entities.listActive(), pass);
+            }
+            this.entities.eraseStored(pass);
+            // Pauses come last, so that a crash releases no selected message.
             if (this.messages != null && pass.isClean()) {
                 this.messages.erasePauses(pass);
             }
@@ -136,18 +158,32 @@ public final class Erasure {
         return pass;
     }
 
-    private void settle() {
-        try {
-            Thread.sleep(SETTLE_TIME);
+    private void awaitWork(ErasureRequests.Exchange workers, Duration wait, Pass pass) {
+        long end = Time.after(wait);
+        List<ErasureMessage.UnfinishedWork> unfinished = workers.findUnfinished();
+        while (!unfinished.isEmpty() && !Time.hasPassed(end)) {
+            pause(this.selector);
+            unfinished = workers.findUnfinished();
         }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-            throw incomplete(ex);
+        if (!unfinished.isEmpty()) {
+            pass.add(unfinished.size());
+            pass.failed(
+                    new ProcessHubException("The work of child '" + unfinished.getFirst().child() + "' has not ended"));
         }
     }
 
-    private ProcessHubException incomplete(@Nullable Throwable cause) {
-        String text = "The erasure of " + this.selector + " is incomplete, and has to be repeated: ";
+    static void pause(ErasureSelector selector) {
+        try {
+            Thread.sleep(PAUSE);
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+            throw incomplete(selector, ex);
+        }
+    }
+
+    static ProcessHubException incomplete(ErasureSelector selector, @Nullable Throwable cause) {
+        String text = "The erasure of " + selector + " is incomplete, and has to be repeated: ";
         return (cause != null) ? new ProcessHubException(text + FailureText.withRoot(cause), cause)
                 : new ProcessHubException(text + "new calls or messages keep arriving, or a transaction has locked"
                         + " some rows. Stop that traffic first.");

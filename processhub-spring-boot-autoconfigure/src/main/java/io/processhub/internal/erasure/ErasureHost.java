@@ -1,13 +1,12 @@
 package io.processhub.internal.erasure;
 
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.mailbox.HubCommand;
+import io.processhub.Member;
 import io.processhub.internal.runtime.SharedTexts;
 
 /** What an erasure needs from its member. Methods may block. */
@@ -15,6 +14,18 @@ public interface ErasureHost {
 
     /** Throw unless this member may change the hub's data now. */
     void requireChanges();
+
+    /** Return the node of this member, without blocking. */
+    String node();
+
+    /** Return the workers, without blocking. */
+    List<Member> workers();
+
+    /**
+     * Return whether a worker's version understands the requests of an erasure, without
+     * blocking.
+     */
+    boolean supportsErasure(Member worker);
 
     /** Return the types of all members that may be entity types. */
     Set<String> entityTypes();
@@ -31,8 +42,11 @@ public interface ErasureHost {
     /** Return the entities that a range would activate without a call. */
     List<ChildKey> rememberedIn(ChildKey range);
 
-    /** Send a command to a child, at the pace of background work. */
-    CompletableFuture<?> send(ChildKey child, HubCommand command, Duration timeout);
+    /** Delete an entity by a call, at the pace of background work. */
+    CompletableFuture<?> delete(ChildKey entity);
+
+    /** Notify the watchers of an entity whose row has been deleted. */
+    void deleted(ChildKey entity);
 
     /** End the instances of entities, interrupting them after their grace period. */
     void passivate(List<ChildKey> entities);

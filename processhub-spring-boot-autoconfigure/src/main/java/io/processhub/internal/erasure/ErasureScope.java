@@ -5,17 +5,19 @@ import java.util.Objects;
 import io.processhub.ChildKey;
 import io.processhub.ErasureSelector;
 import io.processhub.internal.json.ValueJson;
-import io.processhub.internal.message.MessageEncoder;
+import io.processhub.internal.message.ErasureHolds;
 import io.processhub.internal.message.PauseSet;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.ErasureStore;
+import io.processhub.internal.store.Lane;
+import io.processhub.internal.store.StoredGroup;
 import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what an erasure selects. This class performs no I/O and reads no clock. */
-public record ErasureScope(ErasureSelector selector) {
+public record ErasureScope(ErasureSelector selector) implements ErasureHolds.Selection {
 
-    /** Return whether a child ID or the name of a sender is that of a selected entity. */
+    @Override
     public boolean hasEntity(String child) {
         int slash = child.indexOf('/', EntityKeys.PREFIX.length());
         if (!child.startsWith(EntityKeys.PREFIX) || slash <= EntityKeys.PREFIX.length()) {
@@ -35,20 +37,30 @@ public record ErasureScope(ErasureSelector selector) {
         return (type != null && id != null) ? EntityKeys.of(type, id) : null;
     }
 
-    /** Return the beginning of the selected child IDs of a type. */
-    String prefixIn(String type) {
+    /** Return the beginning of the selected rows of a type, below a root. */
+    String prefixIn(String root, String type) {
         String id = this.selector.id();
-        return EntityKeys.prefixOf(type) + ((id != null) ? id : Objects.requireNonNull(this.selector.prefix()));
+        return root + type + "/" + ((id != null) ? id : Objects.requireNonNull(this.selector.prefix()));
     }
 
-    boolean hasMessage(ErasureStore.MessageRow row) {
+    @Override
+    public boolean hasMessages(String sender, String receiver, String groupKey) {
         String group = this.selector.group();
-        return (group != null) ? group.equals(MessageEncoder.groupIn(row.json()))
-                : hasEntity(row.sender()) || hasEntity(row.receiver());
+        return (group != null) ? Lane.groupKey(group).equals(groupKey) : hasEntity(sender) || hasEntity(receiver);
     }
 
-    boolean hasCompensationOf(ErasureStore.MessageRow row) {
-        String json = row.compensation();
+    @Override
+    public boolean concerns(StoredMessage message) {
+        return hasMessage(message.sender(), message.call().receiver(), message.context())
+                || hasCompensation(message.compensation());
+    }
+
+    boolean hasMessage(String sender, String receiver, String context) {
+        String group = this.selector.group();
+        return (group != null) ? group.equals(StoredGroup.in(context)) : hasEntity(sender) || hasEntity(receiver);
+    }
+
+    boolean hasCompensation(@Nullable String json) {
         return json != null
                 && ValueJson.PLAIN.read(json, StoredMessage.Invocation.class) instanceof StoredMessage.Invocation call
                 && hasEntity(call.receiver());

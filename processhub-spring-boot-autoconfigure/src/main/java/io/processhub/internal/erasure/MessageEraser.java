@@ -1,16 +1,11 @@
 package io.processhub.internal.erasure;
 
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Gatherers;
+import java.util.stream.Collectors;
 
-import io.processhub.ChildKey;
-import io.processhub.internal.mailbox.HubCommand;
-import io.processhub.internal.size.Size;
+import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.ErasureStore.Section;
@@ -18,23 +13,11 @@ import io.processhub.internal.store.ErasureStore.Section;
 /**
  * Erases messages and pauses. Used by one thread.
  * <p>
- * A message to an erased entity is deleted at once. Any other receiver may serve other
- * tenants, whose calls would fail together with the commit of a deleted message. Its
- * message is therefore withdrawn first, and deleted when its running work has ended. The
- * next pass finds what that work has stored.
+ * The receiver of a running message may serve other tenants, whose calls would fail
+ * together with the commit of a deleted message. That message is therefore only canceled.
+ * A later pass finds what its work has stored.
  */
 final class MessageEraser {
-
-    private static final Size PAGE = new Size("MessageEraser.PAGE", 200, 10);
-
-    private static final Duration RECEIVER_TIMEOUT = Duration.ofMinutes(1);
-
-    /**
-     * In this order, a message cannot evade a pass by changing its status. A dead letter
-     * can become pending again.
-     */
-    private static final List<Section> SECTIONS = List.of(Section.DEAD, Section.PENDING, Section.STARTED,
-            Section.DISCARDED, Section.DEAD, Section.COMPENSATED);
 
     private final ErasureScope scope;
 
@@ -42,11 +25,8 @@ final class MessageEraser {
 
     private final ErasureHost host;
 
-    /** The receivers that may be running a message that was found. */
-    private final Set<ChildKey> awaited = new HashSet<>();
-
-    /** The receivers whose work has ended since their last message was withdrawn. */
-    private final Set<ChildKey> settled = new HashSet<>();
+    /** The selected pauses that the last search has found. */
+    private final List<MessageRow> foundPauses = new ArrayList<>();
 
     private long messages;
 
@@ -66,84 +46,59 @@ final class MessageEraser {
         return this.pauses;
     }
 
-    /**
-     * Wait for the running work of the receivers from earlier passes, and return whether
-     * any was active.
-     */
-    boolean awaitReceivers(Pass pass) {
-        boolean anyActive = false;
-        this.settled.clear();
-        for (List<ChildKey> page : this.awaited.stream().gather(Gatherers.windowFixed(PAGE.get())).toList()) {
-            Set<ChildKey> active = this.host.findActive(page);
-            // This command does nothing, but follows the work in the mailbox.
-            Set<ChildKey> reached = pass.send(this.host, active, HubCommand.ACTIVATE, RECEIVER_TIMEOUT);
-            page.stream().filter((key) -> !active.contains(key) || reached.contains(key)).forEach(this.settled::add);
-            anyActive |= !active.isEmpty();
-        }
-        this.awaited.removeAll(this.settled);
-        return anyActive;
+    void eraseMessages(ErasureRequests.Exchange workers, Pass pass) {
+        this.foundPauses.clear();
+        this.store.searchMessages(this.scope.selector(), (page) -> erase(page, workers, pass));
     }
 
-    void eraseMessages(Pass pass) {
-        for (Section section : SECTIONS) {
-            forEachPage(section, (page) -> erase(section, page, pass));
-        }
-    }
-
-    private void erase(Section section, List<MessageRow> page, Pass pass) {
-        List<MessageRow> deleted = new ArrayList<>();
-        List<MessageRow> withdrawn = new ArrayList<>();
+    private void erase(List<MessageRow> page, ErasureRequests.Exchange workers, Pass pass) {
+        List<MessageRow> selected = new ArrayList<>();
         List<MessageRow> compensating = new ArrayList<>();
         for (MessageRow row : page) {
-            boolean selected = this.scope.hasMessage(row);
-            if (!selected && !this.scope.hasCompensationOf(row)) {
-                continue;
+            if (row.section() == Section.PAUSE) {
+                if (this.scope.hasPause(row)) {
+                    this.foundPauses.add(row);
+                }
             }
-            pass.add(1);
-            if (this.scope.hasEntity(row.receiver())) {
-                deleted.add(row);
-                continue;
+            else if (this.scope.hasMessage(row.sender(), row.receiver(), row.json())) {
+                selected.add(row);
             }
-            ChildKey receiver = ChildKey.of(row.receiver());
-            this.awaited.add(receiver);
-            if (!selected) {
+            else if (this.scope.hasCompensation(row.compensation())) {
                 compensating.add(row);
             }
-            else if (section == Section.PENDING) {
-                this.settled.remove(receiver);
-                withdrawn.add(row);
-            }
-            else if (this.settled.contains(receiver)) {
-                deleted.add(row);
-            }
         }
-        this.store.withdraw(withdrawn);
-        if (!withdrawn.isEmpty()) {
+        pass.add(selected.size() + compensating.size());
+        count(this.store.removeCompensations(compensating));
+        if (!selected.isEmpty()) {
+            deleteOrCancel(selected,
+                    workers.findUnfinished()
+                        .stream()
+                        .map(ErasureMessage.UnfinishedWork::message)
+                        .collect(Collectors.toSet()));
+        }
+    }
+
+    private void deleteOrCancel(List<MessageRow> rows, Set<String> running) {
+        List<MessageRow> canceled = rows.stream()
+            .filter((row) -> running.contains(row.id()) && row.section() == Section.PENDING)
+            .toList();
+        if (!canceled.isEmpty()) {
+            this.store.withdraw(canceled);
             this.host.announceWithdrawals();
         }
-        int count = this.store.deleteMessages(deleted) + this.store.removeCompensations(compensating);
-        // The running copy of a started message is counted instead.
-        this.messages += (section != Section.STARTED) ? count : 0;
+        count(this.store.deleteMessages(rows.stream().filter((row) -> !running.contains(row.id())).toList()));
+    }
+
+    /** The running copy of a started message is counted instead of its name. */
+    private void count(List<MessageRow> changed) {
+        this.messages += changed.stream().filter((row) -> row.section() != Section.STARTED).count();
     }
 
     void erasePauses(Pass pass) {
-        forEachPage(Section.PAUSE, (page) -> {
-            List<MessageRow> selected = page.stream().filter(this.scope::hasPause).toList();
-            int count = this.store.deleteMessages(selected);
-            this.pauses += count;
-            // A deleted pause has no consequences that need another pass.
-            pass.add(selected.size() - count);
-        });
-    }
-
-    private void forEachPage(Section section, Consumer<List<MessageRow>> action) {
-        List<MessageRow> page = List.of();
-        do {
-            this.host.requireChanges();
-            page = this.store.readMessages(section, page.isEmpty() ? null : page.getLast(), PAGE.get());
-            action.accept(page);
-        }
-        while (page.size() == PAGE.get());
+        int count = this.store.deleteMessages(this.foundPauses).size();
+        this.pauses += count;
+        // A deleted pause has no consequences that need another pass.
+        pass.add(this.foundPauses.size() - count);
     }
 
 }

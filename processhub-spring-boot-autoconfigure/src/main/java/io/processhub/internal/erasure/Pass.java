@@ -1,17 +1,5 @@
 package io.processhub.internal.erasure;
 
-import java.time.Duration;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-
-import io.processhub.ChildKey;
-import io.processhub.internal.mailbox.HubCommand;
 import org.jspecify.annotations.Nullable;
 
 /** What one pass of an erasure has found. Used by one thread. */
@@ -40,25 +28,6 @@ final class Pass {
 
     boolean isClean() {
         return this.found == 0 && this.failure == null;
-    }
-
-    /** Send a command to children, and return those that have executed it. */
-    Set<ChildKey> send(ErasureHost host, Collection<ChildKey> children, HubCommand command, Duration timeout) {
-        Map<ChildKey, CompletableFuture<?>> results = new HashMap<>();
-        for (ChildKey child : children) {
-            results.put(child, host.send(child, command, timeout));
-        }
-        Set<ChildKey> done = new HashSet<>();
-        results.forEach((child, result) -> {
-            try {
-                result.join();
-                done.add(child);
-            }
-            catch (CompletionException ex) {
-                failed(Objects.requireNonNullElse(ex.getCause(), ex));
-            }
-        });
-        return done;
     }
 
 }

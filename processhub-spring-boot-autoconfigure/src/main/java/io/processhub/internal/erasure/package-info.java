@@ -1,6 +1,8 @@
 /**
  * Erases entities and messages. {@link Erasure} repeats passes until one finds nothing,
- * and stores no progress. {@link ErasureScope} decides what is selected.
+ * and stores no progress. {@link ErasureScope} decides what is selected. Meanwhile
+ * {@link ErasureRequests} makes all workers hold back the selected messages, and report
+ * those that are running.
  * <p>
  * These places can hold an entity's ID or data:
  * <ul>
@@ -10,8 +12,7 @@
  * <li>{@link MessageEraser} removes the pending, running, discarded, dead and compensated
  * messages, the compensations within other messages, and the active and ended
  * pauses.</li>
- * <li>The records that fence a deletion in memory expire by themselves. So do the
- * idempotency keys of an entity without a row, whose hashes match no prefix.</li>
+ * <li>The records that fence a deletion in memory expire by themselves.</li>
  * </ul>
  */
 @NullMarked

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.runtime.Cluster;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Takes the place of {@link Control} on a member that only calls. It has no coordinator,
  * and keeps a {@link WorkerView} up to date instead. Thread-safe.
  */
-record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hosting hosting,
-        Calling calling) implements Participation {
+record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hosting hosting, Calling calling,
+        Erasures erasures) implements Participation {
 
     @Override
     public void start(@Nullable MemberId before, boolean waits, Consumer<String> lost) throws InterruptedException {
@@ -38,6 +39,7 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hos
 
     private void receive(Message message) {
         switch (message) {
+            case ErasureMessage erasure -> this.erasures.receive(erasure);
             case EntityMessage entities -> this.hosting.entityRequests().directory().receive(entities);
             case CallMessage call -> this.calling.calls().receive(call);
             case Message.Watching watching -> this.calling.notifications().receive(watching);

@@ -6,13 +6,15 @@ import java.util.function.Consumer;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 
 /** Routes the messages and membership changes of the cluster. Never blocks. */
 record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Calling calling, StateMaintenance states,
-        SourceRefreshes refreshes, CallerUpdates callers, Consumer<String> lost) implements Cluster.Listener {
+        SourceRefreshes refreshes, CallerUpdates callers, Erasures erasures,
+        Consumer<String> lost) implements Cluster.Listener {
 
     @Override
     public void anyNodeChanged(String self, List<String> nodes) {
@@ -48,6 +50,7 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
             }
             case Message.PollWorker poll -> this.callers.receive(poll);
             case Message.Stalls report -> this.control.stalls().receive(report);
+            case ErasureMessage erasure -> this.erasures.receive(erasure);
             case EntityMessage entities -> this.hosting.entityRequests().directory().receive(entities);
             case LimitMessage limited -> this.hosting.delivery().receive(limited);
             case CallMessage call -> this.calling.calls().receive(call);

@@ -42,6 +42,8 @@ final class Control implements Participation {
 
     private final SourceRefreshes refreshes;
 
+    private final Erasures erasures;
+
     private final Departure departure;
 
     private final OperatorCommandRouter operatorCommands;
@@ -62,7 +64,8 @@ final class Control implements Participation {
     private final Set<String> unsupported = ConcurrentHashMap.newKeySet();
 
     Control(HubSetup setup, MemberContext member, Coordination coordination, Hosting hosting, Calling calling,
-            PeriodicWork work, SourceRefreshes refreshes) {
+            PeriodicWork work, SourceRefreshes refreshes, Erasures erasures) {
+        this.erasures = erasures;
         this.setup = setup;
         this.member = member;
         this.coordination = coordination;
@@ -87,7 +90,7 @@ final class Control implements Participation {
         this.member.gate().open();
         this.setup.cluster()
             .open(new ClusterEventDispatcher(this.coordination, this, this.hosting, this.calling, this.work.states(),
-                    this.refreshes, this.callers, lost));
+                    this.refreshes, this.callers, this.erasures, lost));
         if (before != null) {
             // Mark this member's previous ID as departed. No other member reports that,
             // so its children would otherwise wait ten seconds for a takeover.

@@ -1,6 +1,5 @@
 package io.processhub.internal.hub;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -12,16 +11,20 @@ import java.util.concurrent.CompletableFuture;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
+import io.processhub.Member;
 import io.processhub.internal.erasure.ErasureHost;
 import io.processhub.internal.mailbox.HubCommand;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.Withdrawal;
+import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.runtime.WorkKind;
+import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildTypes;
 
 /** Connects an erasure to the parts of a running member. */
-record ErasingMember(HubRun run, ChildTypes types, SharedTexts texts) implements ErasureHost {
+record ErasingMember(HubRun run, ChildTypes types, Cluster cluster) implements ErasureHost {
 
     private static final WorkKind ERASURE = WorkKind.of("erasure", 4, 50);
 
@@ -29,6 +32,25 @@ record ErasingMember(HubRun run, ChildTypes types, SharedTexts texts) implements
     public void requireChanges() {
         this.run.gate().requireChanges();
         this.run.awaitTrustedDatabase();
+    }
+
+    @Override
+    public String node() {
+        return this.run.view().membersWithSelf().stream().filter(this::isSelf).map(Member::node).findFirst().orElse("");
+    }
+
+    private boolean isSelf(Member member) {
+        return member.id().equals(this.run.member().id());
+    }
+
+    @Override
+    public List<Member> workers() {
+        return this.run.view().members();
+    }
+
+    @Override
+    public boolean supportsErasure(Member worker) {
+        return isSelf(worker) || this.run.hosting().delivery().limits().reportsActivity(worker.id());
     }
 
     @Override
@@ -74,13 +96,18 @@ record ErasingMember(HubRun run, ChildTypes types, SharedTexts texts) implements
     }
 
     @Override
-    public CompletableFuture<?> send(ChildKey child, HubCommand command, Duration timeout) {
+    public CompletableFuture<?> delete(ChildKey entity) {
         return this.run.member()
             .background()
-            .submit(ERASURE, command.name(),
+            .submit(ERASURE, EntityKeys.type(entity),
                     () -> this.run.calls()
-                        .call(child, command.signature(void.class), new Object[0], timeout)
+                        .call(entity, HubCommand.DELETE.signature(void.class), new Object[0], ChildClient.TIMEOUT)
                         .thenApply((_) -> true));
+    }
+
+    @Override
+    public void deleted(ChildKey entity) {
+        this.run.calling().notifications().written(entity);
     }
 
     @Override
@@ -92,6 +119,11 @@ record ErasingMember(HubRun run, ChildTypes types, SharedTexts texts) implements
     @Override
     public void announceWithdrawals() {
         this.run.hosting().delivery().cancellations().announce(Withdrawal.ANY);
+    }
+
+    @Override
+    public SharedTexts texts() {
+        return this.cluster.texts();
     }
 
 }

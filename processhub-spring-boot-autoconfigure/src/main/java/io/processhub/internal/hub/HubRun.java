@@ -44,6 +44,8 @@ final class HubRun {
 
     private final PeriodicWork work;
 
+    private final Erasures erasures;
+
     /**
      * Create an instance that has not started.
      * @param number how often this hub has been started before
@@ -61,9 +63,12 @@ final class HubRun {
         this.calling = new Calling(setup, this.member);
         this.hosting = new Hosting(setup, this.member, this.calling);
         this.work = new PeriodicWork(setup, this.member, this.hosting, this.calling);
+        this.erasures = new Erasures(this, setup, this.work.entities());
         this.participation = (view instanceof Coordination coordination)
-                ? new Control(setup, this.member, coordination, this.hosting, this.calling, this.work, refreshes)
-                : new CallOnlyMember(setup.cluster(), gate(), (WorkerView) view, this.hosting, this.calling);
+                ? new Control(setup, this.member, coordination, this.hosting, this.calling, this.work, refreshes,
+                        this.erasures)
+                : new CallOnlyMember(setup.cluster(), gate(), (WorkerView) view, this.hosting, this.calling,
+                        this.erasures);
     }
 
     /** See {@link Participation#start}. */
@@ -135,6 +140,10 @@ final class HubRun {
 
     Calling calling() {
         return this.calling;
+    }
+
+    Erasures erasures() {
+        return this.erasures;
     }
 
     HubCalls calls() {

@@ -31,7 +31,6 @@ import io.processhub.UpdateResult;
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.call.CallerContext;
 import io.processhub.internal.entity.EntityMaintenance;
-import io.processhub.internal.erasure.Erasure;
 import io.processhub.internal.erasure.ErasureScope;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.mailbox.ChildIdentity;
@@ -495,14 +494,9 @@ public final class LocalHub implements Hub {
     }
 
     CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
-        HubRun present = this.run;
-        present.gate().requireChanges();
-        Erasure erasure = new Erasure(selector, new ErasingMember(present, this.types, this.cluster.texts()),
-                new EntityMaintenance(present.hosting().checkpoints().settings(), this.types));
-        present.participation().takeChildren();
+        CompletableFuture<ErasureResult> result = this.run.erasures().start(selector);
         logRequest("erase " + selector);
-        return guard(CompletableFuture.supplyAsync(erasure::run, Threads.virtual("processhub-erasure")::start),
-                (key) -> new ErasureScope(selector).hasEntity(key.value()), "erase()");
+        return guard(result, (key) -> new ErasureScope(selector).hasEntity(key.value()), "erase()");
     }
 
     public MessageDelivery messages() {

@@ -88,7 +88,8 @@ final class PeriodicWork {
         this.entities = new Entities(
                 (key) -> hosting.threads().isAlive(key) || member.view().records().find(key).isPresent(),
                 (key) -> calling.calls().call(key, Reactivation.ACTIVATE, new Object[0], ChildClient.TIMEOUT),
-                member.locator()::pollsFor, member.background(), setup.types(), setup.states());
+                (key) -> member.locator().pollsFor(key) && !hosting.delivery().erasures().holds(key),
+                member.background(), setup.types(), setup.states());
         this.messages = new MessagePoller(hosting.delivery(), member.locator()::pollsFor);
         this.progress = new WorkProgress(member, hosting.delivery().stalls(), this.host.timers(), this.entities);
         this.states = new StateMaintenance(hosting.threads(), hosting.ranges(), hosting.checkpoints(), setup.types(),
@@ -267,6 +268,10 @@ final class PeriodicWork {
         VirtualThreadSchedulerTuner.INSTANCE.remove(this);
         this.polls.forEach((poll) -> Threads.virtual("processhub-job").start(poll::run));
         this.states.close();
+    }
+
+    Entities entities() {
+        return this.entities;
     }
 
     StateMaintenance states() {

@@ -27,7 +27,7 @@ import io.processhub.internal.store.StoredMessage;
  * Methods block. Thread-safe.
  */
 record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<ChildKey, String> types,
-        MessagePauses pauses) implements Lanes {
+        MessagePauses pauses, ErasureHolds erasures) implements Lanes {
 
     /**
      * The first page of an inbox is small, because many are read at once and the size of
@@ -120,7 +120,10 @@ record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<Chil
         String type = typeOf(receiver);
         Map<List<Object>, Long> earliest = heads.stream()
             .collect(Collectors.toMap((head) -> List.of(head.sender(), head.delayed()), Head::order, Math::min));
-        List<Head> open = heads.stream().filter((head) -> !paused.test(new Flow(type, head.lane()))).toList();
+        List<Head> open = heads.stream()
+            .filter((head) -> !paused.test(new Flow(type, head.lane())))
+            .filter((head) -> !this.erasures.holds(head.sender(), receiver, head.lane().groupKey()))
+            .toList();
         Set<String> free = open.stream()
             .filter((head) -> Objects.equals(earliest.get(List.of(head.sender(), head.delayed())), head.order()))
             .map(Head::sender)
@@ -155,7 +158,7 @@ record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<Chil
     }
 
     boolean isPaused(StoredMessage message) {
-        return this.pauses.holds(typeOf(message.receiver()), message);
+        return this.pauses.holds(typeOf(message.receiver()), message) || this.erasures.holds(message);
     }
 
 }

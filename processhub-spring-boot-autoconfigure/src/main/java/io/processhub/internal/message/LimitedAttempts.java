@@ -57,7 +57,7 @@ final class LimitedAttempts implements TurnExecutor {
             return TurnState.LATER;
         }
         try {
-            return attempt(receiver, lane, permits);
+            return this.inboxes.erasures().during(receiver, () -> attempt(receiver, lane, permits));
         }
         catch (RuntimeException | Error ex) {
             this.attempts.report(receiver, ex);

@@ -173,6 +173,16 @@ final class MessageAttempts {
      * follow.
      */
     boolean settle(StoredMessage message, Outcome outcome) {
+        ErasureHolds erasures = this.inboxes.erasures();
+        try {
+            return (outcome.verdict() != Verdict.NO_RECEIVER || erasures.tryBegin(message)) && store(message, outcome);
+        }
+        finally {
+            erasures.settled(message);
+        }
+    }
+
+    private boolean store(StoredMessage message, Outcome outcome) {
         this.stalls.progressed(message.receiver());
         int attempts = message.attempts() + 1;
         if (outcome.verdict() == Verdict.DONE) {
@@ -298,7 +308,8 @@ final class MessageAttempts {
         private boolean begin() {
             MessageAttempts.this.activity.entered(this.message, ReceiverActivity.Stage.PREPARING);
             try {
-                if (!this.turn.arrived() || MessageAttempts.this.inboxes.isPaused(this.message)) {
+                if (!this.turn.arrived() || MessageAttempts.this.inboxes.isPaused(this.message)
+                        || !MessageAttempts.this.inboxes.erasures().tryBegin(this.message)) {
                     return false;
                 }
                 MessageAttempts.this.commits.cancellations().track(this.attempt);

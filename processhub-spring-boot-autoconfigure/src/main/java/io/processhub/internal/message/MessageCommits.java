@@ -3,6 +3,7 @@ package io.processhub.internal.message;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.HubMessage;
@@ -154,6 +155,10 @@ final class MessageCommits implements MessageOutbox {
             this.reminders.merge(receiver, time, Math::min);
             this.retries.wake();
         }
+    }
+
+    void dropReminders(Predicate<ChildKey> receivers) {
+        this.reminders.keySet().removeIf(receivers);
     }
 
     private boolean queueRetries() {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
@@ -22,6 +23,7 @@ import io.processhub.internal.message.limit.LimitedTurns;
 import io.processhub.internal.message.limit.Members;
 import io.processhub.internal.message.limit.MessageLimits;
 import io.processhub.internal.message.limit.Permits;
+import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.Job;
@@ -97,12 +99,13 @@ public final class MessageDelivery {
 
         this.receivers = receivers;
         this.view = members.view();
-        this.queue = new ReceiverQueue(background, receivers, (receiver, task) -> takeTurn(receiver, task::renew));
+        this.queue = new ReceiverQueue(background, receivers, (receiver, task) -> erasures().during(receiver,
+                () -> !erasures().holds(receiver) && takeTurn(receiver, task::renew)));
         this.limits = new MessageLimits(settings.messages(), members, this::inboxes);
         Supplier<MessageStore> store = () -> MessageCommits.requireDatabase(settings).messages();
         InstantSource clock = settings.entities().clock();
         this.inboxes = new Inboxes(store, clock, receivers.locator()::typeOf,
-                new MessagePauses(store, clock, this.limits::current));
+                new MessagePauses(store, clock, this.limits::current), new ErasureHolds());
         this.commits = new MessageCommits(settings, this.inboxes, this.limits, this.queue,
                 new MessageCancellations(members.cluster(), store));
         Permits permits = new Permits(members, members.cluster().texts());
@@ -134,6 +137,21 @@ public final class MessageDelivery {
 
     public MessageCancellations cancellations() {
         return this.commits.cancellations();
+    }
+
+    public ErasureHolds erasures() {
+        return this.inboxes.erasures();
+    }
+
+    /**
+     * Hold back the messages of an erasure, and return the work that it has to wait for.
+     */
+    public List<ErasureMessage.UnfinishedWork> hold(String erasure, ErasureHolds.Selection selection) {
+        // A late notification would activate an erased entity on another member.
+        Predicate<ChildKey> selected = (receiver) -> selection.hasEntity(receiver.value());
+        this.commits.dropReminders(selected);
+        this.queue.dropRemote(selected);
+        return erasures().hold(erasure, selection);
     }
 
     public MessageStalls stalls() {

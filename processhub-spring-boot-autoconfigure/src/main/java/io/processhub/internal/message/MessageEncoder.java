@@ -22,6 +22,7 @@ import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.store.Lane;
+import io.processhub.internal.store.StoredGroup;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Invocation;
 import io.processhub.internal.type.ChildMethods;
@@ -50,7 +51,7 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
      * The entries of the stored context that have the options, which earlier versions
      * ignore.
      */
-    private static final String GROUP = "message-group";
+    private static final String GROUP = StoredGroup.ENTRY;
 
     private static final String PRIORITY = "message-priority";
 
@@ -141,12 +142,6 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
 
     public static @Nullable String groupOf(StoredMessage message) {
         return option(message, GROUP);
-    }
-
-    /** Return the group in a stored context, which is empty for a discarded message. */
-    public static @Nullable String groupIn(String context) {
-        return (context.contains(GROUP) && ValueJson.PLAIN.read(context, CONTEXT) instanceof Map<?, ?> entries
-                && entries.get(GROUP) instanceof String group) ? group : null;
     }
 
     /** Return the hash of a message's group, which is empty if it has none. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.BackgroundWork;
@@ -95,6 +96,17 @@ final class ReceiverQueue {
         if (!this.running.containsKey(receiver) && tasks(category).size() < MAX_BACKLOG_PER_TYPE.get()) {
             add(category, receiver);
         }
+    }
+
+    /** Remove the waiting notifications of some receivers on other members. */
+    synchronized void dropRemote(Predicate<ChildKey> dropped) {
+        this.waiting.forEach((category, tasks) -> {
+            if (category.kind().equals(REMOTE)) {
+                for (ChildKey receiver : tasks.keySet().stream().filter(dropped).toList()) {
+                    Optional.ofNullable(tasks.remove(receiver)).ifPresent(BackgroundWork.Task::release);
+                }
+            }
+        });
     }
 
     /** Return how many turns have begun since the last call. */

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * A message between members. Messages may be lost, delayed, duplicated or reordered, so
  * correctness never depends on the delivery of a single message.
  */
-public sealed interface Message
-        permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse, Message.MoveChild,
-        Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren, Message.ChildrenPrepared,
-        Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest, Message.SyncRequest, Message.SyncEnd,
-        Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled, Message.Watching, Message.Stalls,
-        Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets, Message.StartPermitRequest,
-        Message.StartPermits, Message.PermittedMoves, VotingMessage, CallMessage, EntityMessage, LimitMessage {
+public sealed interface Message permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse,
+        Message.MoveChild, Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren,
+        Message.ChildrenPrepared, Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest,
+        Message.SyncRequest, Message.SyncEnd, Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled,
+        Message.Watching, Message.Stalls, Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets,
+        Message.StartPermitRequest, Message.StartPermits, Message.PermittedMoves, VotingMessage, CallMessage,
+        EntityMessage, ErasureMessage, LimitMessage {
 
     /**
      * The protocol version that this release announces, and the oldest that it works

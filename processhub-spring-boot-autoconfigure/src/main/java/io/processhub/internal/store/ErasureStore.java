@@ -2,8 +2,10 @@ package io.processhub.internal.store;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
+import io.processhub.ErasureSelector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,23 +15,28 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ErasureStore {
 
-    /** Return the rows of a section by their times, following one that was returned. */
-    List<MessageRow> readMessages(Section section, @Nullable MessageRow after, int limit);
+    /**
+     * Pass pages of messages and pauses to an action. They include all that concern a
+     * selector, and may include others. The action may run on another thread.
+     */
+    void searchMessages(ErasureSelector selector, Consumer<List<MessageRow>> action);
 
     /**
-     * Discard pending messages as {@link MessageStore#discard} does, but retain their
-     * group, so that a repeated erasure finds them.
+     * Discard pending messages as {@link MessageStore#discard} does.
      */
     void withdraw(List<MessageRow> rows);
 
-    /** Delete rows, and return their number. */
-    int deleteMessages(List<MessageRow> rows);
+    /** Delete rows, and return those that were deleted. */
+    List<MessageRow> deleteMessages(List<MessageRow> rows);
 
-    /** Remove the compensations from messages, and return their number. */
-    int removeCompensations(List<MessageRow> rows);
+    /** Remove the compensations from messages, and return those that were changed. */
+    List<MessageRow> removeCompensations(List<MessageRow> rows);
 
-    /** Return the entity types that have rows, possibly also those of other hubs. */
-    Set<String> findTypes();
+    /**
+     * Return the entity types that have rows, possibly also those of other hubs.
+     * @param root the prefix of all entities, or that of {@link KeyOwners}
+     */
+    Set<String> findTypes(String root);
 
     /**
      * Return entities in the order of their keys, including empty ones. Depending on the
@@ -37,12 +44,17 @@ public interface ErasureStore {
      */
     List<EntityRow> readEntities(String prefix, @Nullable EntityRow after, int limit);
 
-    @Nullable EntityRow findEntity(ChildKey key);
+    /**
+     * Return the row of an entity and its name among the {@link KeyOwners}, if they
+     * exist.
+     */
+    List<EntityRow> findEntity(ChildKey key);
 
     /**
      * Delete entities and their idempotency keys, unless they have been activated since
      * they were read. No earlier instance can write afterward.
-     * @return the deleted entities
+     * @param rows the rows of entities or {@link KeyOwners}
+     * @return the deleted rows
      */
     List<ChildKey> deleteEntities(List<EntityRow> rows);
 

@@ -397,11 +397,17 @@ public final class StateRows {
         RollbackDetector detector = rollbacks();
         if (!deletes.isEmpty() && detector != null) {
             detector.forget(deletes.stream().map(Delete::key).collect(Collectors.toSet()));
+            TransactionalStore tables = Objects.requireNonNull(this.database);
+            Set<ChildKey> owners = tables
+                .findWithKeys(deletes.stream().map(Delete::key).filter(EntityKeys::isEntity).toList());
             // Other members may be looking for a row that has been written. If its
             // condition fails, the row stays until the next sweep.
-            List<Delete> written = deletes.stream().filter((row) -> (int) row.expected().minVersion() != 0).toList();
-            if (writes.removeAll(written) && Objects.requireNonNull(this.database)
-                .commit(written.stream().map((row) -> removal(null, row)).toList())) {
+            List<Delete> written = deletes.stream()
+                .filter((row) -> (int) row.expected().minVersion() != 0 || owners.contains(row.key()))
+                .toList();
+            List<Commit> commits = new ArrayList<>(KeyOwners.register(store, owners));
+            written.forEach((row) -> commits.add(removal(null, row)));
+            if (writes.removeAll(written) && tables.commit(commits)) {
                 written.forEach((row) -> detector.deleted(row.key(), row.expected().epoch()));
             }
         }

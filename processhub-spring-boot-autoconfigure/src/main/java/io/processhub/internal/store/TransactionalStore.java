@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
@@ -107,6 +108,9 @@ public interface TransactionalStore {
         }
 
     }
+
+    /** Return those rows that have idempotency keys. */
+    Set<ChildKey> findWithKeys(List<ChildKey> rows);
 
     /** Identifies an idempotency key of the child that a row belongs to. */
     record KeyId(ChildKey row, UUID key) {

@@ -16,6 +16,7 @@ import io.processhub.AlarmListener;
 import io.processhub.CallOptions;
 import io.processhub.ChildContext;
 import io.processhub.ChildLifecycle;
+import io.processhub.Concurrent;
 import io.processhub.ErasureSelector;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
@@ -30,11 +31,12 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** An application whose tenants have chats and drafts, and share a provider. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
-@Import({ Chats.ChatEntity.class, Chats.DraftEntity.class, Chats.ProviderEntity.class })
+@Import({ Chats.ChatEntity.class, Chats.DraftEntity.class, Chats.ProviderEntity.class, Chats.ArchiveEntity.class })
 public class Chats {
 
     /** It has the wildcards of SQL, which must not match other tenants. */
@@ -83,6 +85,9 @@ public class Chats {
         /** Store a text, and set an alarm. */
         Text write(String text);
 
+        /** Delete this chat, which leaves the reply with its idempotency key. */
+        String close(String text);
+
         void fail(String text);
 
         void failLater(String text);
@@ -102,6 +107,16 @@ public class Chats {
     public interface Provider {
 
         void answer(String chat, String text);
+
+        /** Send the same message again, forever. */
+        void poll(String group);
+
+    }
+
+    public interface Archive {
+
+        /** Commit a part of the work, wait, and then write to the chat. */
+        void store(String chat, String text);
 
     }
 
@@ -126,6 +141,12 @@ public class Chats {
             this.state.set(new Text(text, this.state.orElse(Text.NONE).writes() + 1));
             this.child.setAlarm(Instant.parse("2200-01-01T00:00:00Z"));
             return this.state.get();
+        }
+
+        @Override
+        public String close(String text) {
+            this.hub.getObject().deleteEntity(Chat.class, this.child.entityId()).join();
+            return text;
         }
 
         @Override
@@ -188,12 +209,44 @@ public class Chats {
         }
 
         @Override
+        public void poll(String group) {
+            this.hub.getObject()
+                .send(HubMessage.toEntity(Provider.class, "polling", (next) -> next.poll(group)).inGroup(group));
+        }
+
+        @Override
         public void answer(String chat, String text) {
             if (chat.endsWith("slow")) {
                 slowWork.acquireUninterruptibly();
             }
             this.state.set(new Text("", this.state.orElse(Text.NONE).writes() + 1));
             this.hub.getObject().send(Chat.class, chat, (receiver) -> receiver.write(text));
+        }
+
+    }
+
+    @HubEntity(value = "archive", idleTimeout = "1000h")
+    @Concurrent
+    static class ArchiveEntity implements Archive {
+
+        private final TransactionTemplate transactions;
+
+        private final JdbcTemplate jdbc;
+
+        private final ObjectProvider<ProcessHubTemplate> hub;
+
+        ArchiveEntity(TransactionTemplate transactions, JdbcTemplate jdbc, ObjectProvider<ProcessHubTemplate> hub) {
+            this.transactions = transactions;
+            this.jdbc = jdbc;
+            this.hub = hub;
+        }
+
+        @Override
+        public void store(String chat, String text) {
+            this.transactions.executeWithoutResult((_) -> this.jdbc.update("insert into ledger values ('archive', 1)"));
+            slowWork.acquireUninterruptibly();
+            this.hub.getObject()
+                .send(HubMessage.toEntity(Chat.class, chat, (receiver) -> receiver.write(text)).inGroup(TENANT));
         }
 
     }

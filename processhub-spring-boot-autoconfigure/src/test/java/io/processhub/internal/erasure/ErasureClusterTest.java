@@ -18,12 +18,16 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.StateLostEvent;
 import io.processhub.internal.erasure.Chats.Chat;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.transaction.AccountCluster;
 import io.processhub.support.SmallSizes;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,10 +48,13 @@ class ErasureClusterTest {
 
     private static final Duration LATER = Duration.ofDays(1);
 
+    private static final String KEY_OWNERS = "select child_key from PROCESSHUB_ENTITY where child_key like '@keys/%'";
+
     @ParameterizedTest
     @ValueSource(strings = { "postgres", "mysql" })
     void erasedTenantLeavesNoTraceAndOthersLoseNothing(String vendor) {
-        try (SmallSizes _ = SmallSizes.inJvm(Map.of("EntityEraser.PAGE", 2, "MessageEraser.PAGE", 10));
+        try (SmallSizes _ = SmallSizes
+            .inJvm(Map.of("EntityEraser.PAGE", 2, "MessageSearch.PAGE", 10, "MessageSearch.WINDOW", 500));
                 TestDatabase database = vendor.equals("mysql") ? TestDatabase.mySql() : TestDatabase.postgres();
                 AccountCluster cluster = new AccountCluster(database.url(), List.of(Chats.class),
                         "processhub.messages.max-attempts=1")) {
@@ -59,14 +66,17 @@ class ErasureClusterTest {
             String kept = hub.send(write(OTHERS.getFirst(), "kept").after(LATER).onFailure(write(TENANT + 0, MARKER)));
             storeEntities(hub, jdbc);
             storeMessages(cluster);
+            closeChat(hub, jdbc, TENANT + "closed", MARKER);
+            closeChat(hub, jdbc, "closed", "kept");
+            storeManyEndedMessages(cluster);
             Chats.created.clear();
 
             CompletableFuture<ErasureResult> group = hub.erase(ErasureSelector.ofGroup(TENANT));
             ErasureResult entities = eraseWhileTheProviderAnswers(hub, jdbc);
 
-            assertThat(get(group)).isEqualTo(new ErasureResult(0, 1, 2));
+            assertThat(get(group)).isEqualTo(new ErasureResult(0, 2, 2));
             assertThat(entities.entities()).isEqualTo(10);
-            assertThat(entities.messages()).isGreaterThanOrEqualTo(17);
+            assertThat(entities.messages()).isGreaterThanOrEqualTo(29);
             assertThat(entities.pauses()).isOne();
             assertThat(Chats.traces(jdbc)).isEmpty();
             assertThat(Chats.created).as("activated").noneMatch((id) -> id.contains("idle"));
@@ -79,8 +89,82 @@ class ErasureClusterTest {
             assertThat(hub.messagePauses()).hasSize(1);
             assertThat(chat(hub, TENANT + "idle-0").write("new").writes()).isOne();
             assertDeletionRemovesOnlyOwnDeadLetters(hub, jdbc);
+            assertThat(jdbc.queryForList("select id from PROCESSHUB_MESSAGE where status = 'COMPENSATED'"))
+                .hasSize(1188);
             assertThat(losses).isEmpty();
+            awaitExpiryOfKeyOwners(cluster);
         }
+    }
+
+    @Test
+    void runningWorkBringsNothingBack() {
+        try (TestDatabase database = TestDatabase.postgres();
+                TestApplications members = TestApplications.withPreset(database.url(),
+                        "spring.datasource.url=" + database.url(), "processhub.durability.initialize-schema=always")) {
+            ProcessHubTemplate hub = members.startHub(Chats.class);
+            JdbcTemplate jdbc = members.context(hub).getBean(JdbcTemplate.class);
+            jdbc.execute("create table ledger (child varchar(100), amount bigint)");
+            ProcessHubTemplate caller = members.startHub(Chats.class, "processhub.cluster.call-only=true");
+            await().until(() -> caller.quorum().held());
+            hub.send(HubMessage.toEntity(Chats.Provider.class, "polling", (provider) -> provider.poll(TENANT))
+                .inGroup(TENANT));
+            hub.send(HubMessage.toEntity(Chats.Archive.class, "shared", (archive) -> archive.store("late", MARKER))
+                .inGroup(TENANT));
+            await().until(Chats.slowWork::hasQueuedThreads);
+            String escaped = "ü\"\\";
+            hub.send(write("absent", MARKER).inGroup(escaped).after(LATER));
+
+            CompletableFuture<ErasureResult> erasure = caller.erase(ErasureSelector.ofGroup(TENANT));
+            try {
+                await().until(() -> Chats.traces(jdbc)
+                    .stream()
+                    .noneMatch((row) -> row.contains("polling") && row.contains("[")));
+                assertThat(get(caller.erase(ErasureSelector.ofGroup(escaped)))).isEqualTo(new ErasureResult(0, 1, 0));
+                assertThat(erasure).isNotDone();
+            }
+            finally {
+                Chats.slowWork.release();
+            }
+            assertThat(get(erasure).messages()).isPositive();
+            assertThat(Chats.traces(jdbc)).isEmpty();
+
+            hub.send(write("later", "new").inGroup(TENANT));
+            await().until(() -> hub.entities(Chat.class, Chats.Text.class).find("later").isPresent());
+            assertThat(get(caller.erase(ErasureSelector.ofEntity("chat", "later"))).entities()).isOne();
+
+        }
+    }
+
+    private static void awaitExpiryOfKeyOwners(AccountCluster cluster) {
+        TransactionalStore store = cluster.bean(LocalHub.class).messages().requireDatabase();
+        cluster.clock().advance(Duration.ofHours(3));
+        store.purgeExpired();
+        assertThat(cluster.jdbc().queryForList(KEY_OWNERS, String.class)).containsExactly("@keys/chat/closed");
+        await().until(() -> {
+            cluster.clock().advance(Duration.ofDays(1));
+            return !store.purgeExpired() && cluster.jdbc().queryForList(KEY_OWNERS).isEmpty();
+        });
+    }
+
+    private static void closeChat(ProcessHubTemplate hub, JdbcTemplate jdbc, String id, String reply) {
+        chat(hub, id).close(reply);
+        await().until(() -> jdbc.queryForList(KEY_OWNERS, String.class).contains("@keys/chat/" + id)
+                && hub.find("@entity/chat/" + id).isEmpty());
+    }
+
+    /**
+     * They have the same time and fill several windows of a search. Twelve are the
+     * tenant's.
+     */
+    private static void storeManyEndedMessages(AccountCluster cluster) {
+        cluster.bean(LocalHub.class)
+            .messages()
+            .commit(IntStream.range(0, 1200)
+                .<MessageChange>mapToObj((i) -> new MessageChange.Send(
+                        new StoredMessage("m" + i, "m" + i, "@entity/chat/" + ((i % 100 == 99) ? TENANT : "other"),
+                                new StoredMessage.Invocation("receiver", "", "[]"), null, "{}",
+                                cluster.clock().millis(), 0, StoredMessage.Status.COMPENSATED, 1, "failed")))
+                .toList());
     }
 
     private static void assertDeletionRemovesOnlyOwnDeadLetters(ProcessHubTemplate hub, JdbcTemplate jdbc) {
@@ -129,6 +213,8 @@ class ErasureClusterTest {
         MessageStore store = cluster.bean(LocalHub.class).messages().requireDatabase().messages();
         store.discard(Objects.requireNonNull(store.find(delayed.getFirst())), cluster.clock().millis());
         hub.send(write("absent", MARKER).inGroup(TENANT).after(LATER));
+        String discarded = hub.send(write("absent", MARKER).inGroup(TENANT).after(LATER));
+        store.discardAll(List.of(Objects.requireNonNull(store.find(discarded))), cluster.clock().millis());
         hub.pauseMessages(new MessageSelector("chat", null, TENANT), Duration.ofSeconds(1));
         hub.pauseMessages(MessageSelector.ofGroup(TENANT));
         cluster.clock().advance(Duration.ofSeconds(2));

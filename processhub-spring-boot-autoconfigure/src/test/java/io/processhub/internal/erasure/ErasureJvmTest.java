@@ -38,6 +38,8 @@ class ErasureJvmTest {
 
     private static final int CALLERS = 32;
 
+    private static final int ENTITIES = Integer.getInteger("processhub.erased-entities", 20_000);
+
     @ParameterizedTest
     @ValueSource(strings = { "postgres", "mysql" })
     void erasureIsRepeatedAfterItsMemberWasKilled(String vendor) throws IOException {
@@ -45,16 +47,16 @@ class ErasureJvmTest {
                 TestApplications members = members(database)) {
             ProcessHubTemplate hub = members.startAll(2, Chats.class).getFirst();
             try (TestJvm third = join(database)) {
-                fill(hub, 20_000);
+                fill(hub, ENTITIES);
                 try (Traffic _ = otherTenant(hub)) {
                     CompletableFuture<ErasureResult> repeated;
                     try (Traffic _ = erasedTenant(hub)) {
                         third.standardInput().append('e').flush();
-                        await().until(() -> countEntities(database) < 19_000);
+                        await().until(() -> countEntities(database) < ENTITIES * 19 / 20);
                         third.kill();
-                        assertThat(countEntities(database)).isGreaterThan(1000);
+                        assertThat(countEntities(database)).isGreaterThan(ENTITIES / 4);
                         repeated = eraseOnceAccepted(hub);
-                        await().atMost(Duration.ofMinutes(5)).until(() -> countEntities(database) < 1000);
+                        await().atMost(Duration.ofMinutes(5)).until(() -> countEntities(database) < ENTITIES / 4);
                     }
                     assertThat(get(repeated).entities()).isPositive();
                     // That erasure may have ended before the tenant's last call.
@@ -107,6 +109,9 @@ class ErasureJvmTest {
                 if (i % 10 == 0) {
                     chat(hub, TENANT + i).ask(MARKER, Duration.ofDays(1).toMillis());
                     chat(hub, TENANT + i).failLater(MARKER);
+                }
+                if (i % 100 == 1) {
+                    chat(hub, TENANT + i).close(MARKER);
                 }
             }
         }, Thread::startVirtualThread)).toList().forEach(CompletableFuture::join);

@@ -9,6 +9,7 @@ import com.hazelcast.nio.serialization.HazelcastSerializationException;
 import io.processhub.ChildError;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -56,7 +57,8 @@ final class TypeNumbers {
                     RegistryCommand.Update.class, RegistryCommand.Remove.class, RegistryCommand.Complete.class,
                     RegistryCommand.Restore.class, RegistryCommand.Purge.class, RegistryCommand.Promote.class,
                     RegistryCommand.Withdraw.class, RegistryCommand.ChangeSpec.class, RegistryCommand.SetPaused.class),
-            200, List.of(StateCommand.Open.class, StateCommand.Save.class, StateCommand.Forget.class));
+            200, List.of(StateCommand.Open.class, StateCommand.Save.class, StateCommand.Forget.class), 130,
+            List.of(ErasureMessage.ErasureRequest.class, ErasureMessage.ErasureResponse.class));
 
     private static final Map<Class<?>, Integer> NUMBERS = new HashMap<>();
 

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.KeyOwners;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
@@ -111,18 +112,19 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
 
     @Override
     public Set<String> findTypes(Predicate<String> filter) {
-        return findAllTypes().stream()
+        return findAllTypes(EntityKeys.PREFIX).stream()
             .filter((type) -> filter.test(type) && hasContent(EntityKeys.prefixOf(type)))
             .collect(Collectors.toSet());
     }
 
     /** Skips from type to type through the index, with one query each. */
-    Set<String> findAllTypes() {
+    Set<String> findAllTypes(String root) {
         Set<String> visited = new HashSet<>();
-        ChildKey key = this.migrated ? firstKey(EntityKeys.PREFIX) : null;
-        // A table with the wrong collation could return a type again.
-        while (key != null && EntityKeys.isEntity(key) && visited.add(EntityKeys.type(key))) {
-            key = firstKey(Sql.endOf(EntityKeys.prefixOf(EntityKeys.type(key))));
+        ChildKey key = this.migrated ? firstKey(root) : null;
+        while (key != null && key.value().startsWith(root) && EntityKeys.isEntity(KeyOwners.entityOf(key))) {
+            String type = EntityKeys.type(KeyOwners.entityOf(key));
+            // A table with the wrong collation could return a type again.
+            key = visited.add(type) ? firstKey(Sql.endOf(root + type + "/")) : null;
         }
         return visited;
     }

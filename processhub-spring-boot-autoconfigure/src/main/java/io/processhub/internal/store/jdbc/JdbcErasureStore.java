@@ -8,11 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.runtime.TextDigest;
+import io.processhub.ErasureSelector;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.ErasureStore;
+import io.processhub.internal.store.KeyOwners;
 import io.processhub.internal.store.RollbackDetector;
 import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.TransactionalStore;
@@ -27,31 +31,40 @@ import org.jspecify.annotations.Nullable;
  * Erases rows of the entity, key and message tables. Each query reads one page of an
  * index, and no transaction waits for the lock of an entity or a message.
  */
-record JdbcErasureStore(SqlExecutor executor, EntityTable entities, KeyTable keys, String messages,
-        InstantSource clock) implements ErasureStore {
+final class JdbcErasureStore implements ErasureStore {
 
-    private String queue(Section section) {
-        return TextDigest.hex(this.entities.hubId(), section.name());
+    private static final Size PURGE_SIZE = Size.of("JdbcErasureStore.PURGE_SIZE", 500);
+
+    private static final int PURGES_PER_RETENTION = 10;
+
+    private final SqlExecutor executor;
+
+    private final EntityTable entities;
+
+    private final KeyTable keys;
+
+    private final String messages;
+
+    private final InstantSource clock;
+
+    private final MessageSearch search;
+
+    private volatile @Nullable EntityRow purgedUpTo;
+
+    private volatile long nextPurge = Long.MIN_VALUE;
+
+    JdbcErasureStore(SqlExecutor executor, EntityTable entities, KeyTable keys, String messages, InstantSource clock) {
+        this.executor = executor;
+        this.entities = entities;
+        this.keys = keys;
+        this.messages = messages;
+        this.clock = clock;
+        this.search = new MessageSearch(executor, messages, entities.hubId());
     }
 
     @Override
-    public List<MessageRow> readMessages(Section section, @Nullable MessageRow after, int limit) {
-        return this.executor.execute((session) -> {
-            Dialect dialect = session.dialect();
-            Sql sql = new Sql(dialect.byIndex() + "select ready_at, seq, slot, id, sender, receiver, compensation, "
-                    + ((section == Section.PAUSE) ? "args" : "context") + " from " + this.messages + " where queue = ?",
-                    queue(section));
-            if (section == Section.STARTED) {
-                // A row without a sender has no data, and shares its position with
-                // another.
-                sql.add(" and sender <> ''");
-            }
-            sql.add(dialect.inboxQueries(this.messages)
-                .andAfter((after != null) ? after.readyAt() : Long.MIN_VALUE, (after != null) ? after.sequence() : 0));
-            return session.query(sql.add(" order by queue, ready_at, seq" + dialect.limit(limit)),
-                    (row) -> new MessageRow(section, row.getLong(1), row.getLong(2), row.getString(3), row.getString(4),
-                            row.getString(5), row.getString(6), row.getString(7), row.getString(8)));
-        });
+    public void searchMessages(ErasureSelector selector, Consumer<List<MessageRow>> action) {
+        this.search.search(selector, action);
     }
 
     @Override
@@ -61,53 +74,55 @@ record JdbcErasureStore(SqlExecutor executor, EntityTable entities, KeyTable key
                         "update " + dialect.byPrimaryKey(this.messages)
                                 + " set queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null,"
                                 + " args = '', compensation = null, last_error = null",
-                        queue(Section.DISCARDED), this.clock.millis()));
+                        this.search.queue(Section.DISCARDED), this.clock.millis()));
     }
 
     @Override
-    public int deleteMessages(List<MessageRow> rows) {
+    public List<MessageRow> deleteMessages(List<MessageRow> rows) {
         return change(rows, (dialect) -> dialect.deleteFrom(this.messages));
     }
 
     @Override
-    public int removeCompensations(List<MessageRow> rows) {
+    public List<MessageRow> removeCompensations(List<MessageRow> rows) {
         return change(rows,
                 (dialect) -> new Sql("update " + dialect.byPrimaryKey(this.messages) + " set compensation = null"));
     }
 
-    private int change(List<MessageRow> rows, Function<Dialect, Sql> statement) {
+    private List<MessageRow> change(List<MessageRow> rows, Function<Dialect, Sql> statement) {
         if (rows.isEmpty()) {
-            return 0;
+            return List.of();
         }
         return this.executor.inTransaction((session) -> {
-            int count = 0;
+            List<MessageRow> changed = new ArrayList<>();
             for (List<MessageRow> part : session.split(rows, (_) -> 0)) {
-                List<String> slots = lockMessages(session, part);
-                if (!slots.isEmpty()) {
-                    count += session.update(statement.apply(session.dialect()).add(" where ").in("slot", slots));
+                List<MessageRow> locked = lockMessages(session, part);
+                if (!locked.isEmpty()) {
+                    session.update(statement.apply(session.dialect())
+                        .add(" where ")
+                        .in("slot", locked.stream().map(MessageRow::slot).toList()));
+                    changed.addAll(locked);
                 }
             }
-            return count;
+            return changed;
         });
     }
 
     /** Another tenant's message may have replaced a named one in its slot. */
-    private List<String> lockMessages(SqlSession session, List<MessageRow> rows) throws SQLException {
+    private List<MessageRow> lockMessages(SqlSession session, List<MessageRow> rows) throws SQLException {
         Set<List<String>> locked = Set.copyOf(session.query(
                 new Sql("select slot, id, queue from " + session.dialect().byPrimaryKey(this.messages) + " where ")
                     .in("slot", rows.stream().map(MessageRow::slot).toList())
                     .add(" for update skip locked"),
                 (row) -> List.of(row.getString(1), row.getString(2), row.getString(3))));
         return rows.stream()
-            .filter((row) -> locked.contains(List.of(row.slot(), row.id(), queue(row.section()))))
-            .map(MessageRow::slot)
+            .filter((row) -> locked.contains(List.of(row.slot(), row.id(), this.search.queue(row.section()))))
             .toList();
     }
 
     @Override
-    public Set<String> findTypes() {
+    public Set<String> findTypes(String root) {
         return new JdbcEntityCatalog(this.executor, this.entities.name(), this.entities.hubId(), true, this.clock)
-            .findAllTypes();
+            .findAllTypes(root);
     }
 
     @Override
@@ -126,10 +141,9 @@ record JdbcErasureStore(SqlExecutor executor, EntityTable entities, KeyTable key
     }
 
     @Override
-    public @Nullable EntityRow findEntity(ChildKey key) {
-        List<EntityRow> rows = this.executor
-            .execute((session) -> select(session, "", this.entities.where(List.of(key))));
-        return rows.isEmpty() ? null : rows.getFirst();
+    public List<EntityRow> findEntity(ChildKey key) {
+        return this.executor
+            .execute((session) -> select(session, "", this.entities.where(List.of(key, KeyOwners.rowOf(key)))));
     }
 
     private List<EntityRow> select(SqlSession session, String settings, Sql where) throws SQLException {
@@ -140,10 +154,41 @@ record JdbcErasureStore(SqlExecutor executor, EntityTable entities, KeyTable key
 
     @Override
     public List<ChildKey> deleteEntities(List<EntityRow> rows) {
+        if (!rows.isEmpty()) {
+            this.executor.execute((session) -> this.keys.findLarge(session, entitiesOf(rows)))
+                .forEach(this::deleteKeys);
+        }
+        return deleteUnchanged(rows, true);
+    }
+
+    /**
+     * Delete some {@link KeyOwners} whose keys have expired, and return whether more may
+     * remain.
+     */
+    boolean purgeKeyOwners() {
+        if (this.clock.millis() < this.nextPurge) {
+            return false;
+        }
+        List<EntityRow> page = readEntities(KeyOwners.PREFIX, this.purgedUpTo, PURGE_SIZE.get());
+        if (!page.isEmpty()) {
+            Set<ChildKey> owners = this.executor.poll((session) -> this.keys.findWithKeys(session, entitiesOf(page)));
+            deleteUnchanged(page.stream()
+                .filter((row) -> row.key().value().startsWith(KeyOwners.PREFIX)
+                        && !owners.contains(KeyOwners.entityOf(row.key())))
+                .toList(), false);
+        }
+        boolean more = page.size() == PURGE_SIZE.get();
+        this.purgedUpTo = more ? page.getLast() : null;
+        if (!more) {
+            this.nextPurge = this.clock.millis() + this.keys.retention().toMillis() / PURGES_PER_RETENTION;
+        }
+        return more;
+    }
+
+    private List<ChildKey> deleteUnchanged(List<EntityRow> rows, boolean withKeys) {
         if (rows.isEmpty()) {
             return List.of();
         }
-        this.executor.execute((session) -> this.keys.findLarge(session, keysOf(rows))).forEach(this::deleteKeys);
         return this.executor.inTransaction((session) -> {
             List<ChildKey> deleted = new ArrayList<>();
             for (List<EntityRow> part : session.split(rows, (_) -> 0)) {
@@ -153,7 +198,12 @@ record JdbcErasureStore(SqlExecutor executor, EntityTable entities, KeyTable key
                     .filter(part::contains)
                     .toList();
                 if (!unchanged.isEmpty()) {
-                    delete(session, unchanged);
+                    session.update(session.dialect()
+                        .deleteFrom(this.entities.name())
+                        .add(this.entities.where(keysOf(unchanged))));
+                    if (withKeys) {
+                        replaceKeys(session, unchanged);
+                    }
                     deleted.addAll(keysOf(unchanged));
                 }
             }
@@ -161,16 +211,21 @@ record JdbcErasureStore(SqlExecutor executor, EntityTable entities, KeyTable key
         });
     }
 
-    private void delete(SqlSession session, List<EntityRow> rows) throws SQLException {
-        session.update(session.dialect().deleteFrom(this.entities.name()).add(this.entities.where(keysOf(rows))));
-        this.keys.deleteAll(session, keysOf(rows));
+    private void replaceKeys(SqlSession session, List<EntityRow> rows) throws SQLException {
+        this.keys.deleteExceptRemovals(session, entitiesOf(rows));
         // Without these, the last writers would report that the database has lost rows.
         Map<TransactionalStore.KeyId, StateEnvelope.Receipt> removals = new HashMap<>();
         for (EntityRow row : rows) {
-            removals.put(new TransactionalStore.KeyId(row.key(), RollbackDetector.REMOVAL),
-                    new StateEnvelope.Receipt(0, this.clock.millis(), null, null, row.epoch()));
+            if (EntityKeys.isEntity(row.key())) {
+                removals.put(new TransactionalStore.KeyId(row.key(), RollbackDetector.REMOVAL),
+                        new StateEnvelope.Receipt(0, this.clock.millis(), null, null, row.epoch()));
+            }
         }
         this.keys.put(session, removals);
+    }
+
+    private static List<ChildKey> entitiesOf(List<EntityRow> rows) {
+        return rows.stream().map((row) -> KeyOwners.entityOf(row.key())).distinct().toList();
     }
 
     private static List<ChildKey> keysOf(List<EntityRow> rows) {

@@ -34,6 +34,7 @@ import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.PauseStore;
 import io.processhub.internal.store.SharedRequests;
+import io.processhub.internal.store.StoredGroup;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Status;
 import io.processhub.internal.store.TransactionalStore;
@@ -614,8 +615,9 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public boolean discard(StoredMessage message, long now) {
-        return this.executor.execute((session) -> session.update(
-                discard(session, now).add("slot = ? and id = ?", message.slot(), message.id()).add(andInInbox()))) == 1;
+        return this.executor.execute((session) -> session
+            .update(discard(session, List.of(message), now).add("slot = ? and id = ?", message.slot(), message.id())
+                .add(andInInbox()))) == 1;
     }
 
     @Override
@@ -623,17 +625,23 @@ final class JdbcMessageStore implements MessageStore {
         return this.executor.inTransaction((session) -> {
             Set<RowState> locked = lock(session, messages.stream().map(RowState::pending).toList(), andInInbox())
                 .keySet();
-            for (List<RowState> part : session.split(locked, (_) -> 0)) {
-                session.update(discard(session, now).in("slot", part.stream().map(RowState::slot).toList()));
+            List<StoredMessage> discarded = messages.stream()
+                .filter((message) -> locked.contains(RowState.pending(message)))
+                .toList();
+            for (List<StoredMessage> part : session.split(discarded, (_) -> 0)) {
+                session.update(discard(session, part, now).in("slot", part.stream().map(StoredMessage::slot).toList()));
             }
-            return messages.stream().filter((message) -> locked.contains(RowState.pending(message))).toList();
+            return discarded;
         });
     }
 
-    private Sql discard(SqlSession session, long now) {
+    private Sql discard(SqlSession session, List<StoredMessage> messages, long now) {
         return new Sql("update " + session.dialect().byPrimaryKey(this.table)
-                + " set queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null, args = '', context = '',"
-                + " compensation = null, last_error = null where ", this.discardedQueue, now);
+                + " set queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null, args = '',"
+                + " compensation = null, last_error = null, context = case slot ", this.discardedQueue, now)
+            .each(messages, "when ? then ?", " ",
+                    (message) -> List.of(message.slot(), Sql.escapable(StoredGroup.retainIn(message.context()))))
+            .add(" else '' end where ");
     }
 
     @Override

@@ -65,7 +65,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     private final JdbcMessageStore messages;
 
-    private final ErasureStore erasure;
+    private final JdbcErasureStore erasure;
 
     private final SharedRequests<Commit, Optional<Boolean>> messageCommits = new SharedRequests<>(this::commitTogether);
 
@@ -168,6 +168,11 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public ErasureStore erasure() {
         return this.erasure;
+    }
+
+    @Override
+    public Set<ChildKey> findWithKeys(List<ChildKey> rows) {
+        return rows.isEmpty() ? Set.of() : this.executor.execute((session) -> this.keys.findWithKeys(session, rows));
     }
 
     @Override
@@ -361,7 +366,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         if (this.messages.longSnapshot() == null) {
             this.keyFloor.set(Long.MIN_VALUE);
         }
-        boolean moreKeys = this.executor.poll((session) -> this.keys.purge(session, this.keyFloor, now));
+        boolean moreKeys = this.executor.poll((session) -> this.keys.purge(session, this.keyFloor, now))
+                || this.erasure.purgeKeyOwners();
         return this.executor.poll((session) -> this.messages.purge(session, now - keyRetention().toMillis()))
                 || moreKeys;
     }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.TextDigest;
@@ -108,11 +109,11 @@ record KeyTable(String table, String hubId, Duration retention) {
     }
 
     private Sql whereChild(ChildKey row) {
-        return whereChildren(List.of(row));
+        return whereRanges(List.of(rangeOf(row)));
     }
 
-    private Sql whereChildren(List<ChildKey> rows) {
-        return new Sql(" where ").each(rows, "id between ? and ?", " or ", this::rangeOf);
+    private static Sql whereRanges(List<List<Object>> ranges) {
+        return new Sql(" where ").each(ranges, "id between ? and ?", " or ", (range) -> range);
     }
 
     private List<Object> rangeOf(ChildKey row) {
@@ -121,23 +122,37 @@ record KeyTable(String table, String hubId, Duration retention) {
 
     /** Return the children that need {@link #shrink}. */
     Set<ChildKey> findLarge(SqlSession session, List<ChildKey> rows) throws SQLException {
+        return findWithMore(session, rows, 10 * PURGE_SIZE.get(), this::rangeOf);
+    }
+
+    /** Return the children that have a key other than the record of their removal. */
+    Set<ChildKey> findWithKeys(SqlSession session, List<ChildKey> rows) throws SQLException {
+        return findWithMore(session, rows, 0, this::rangeAfterRemoval);
+    }
+
+    private List<Object> rangeAfterRemoval(ChildKey row) {
+        return List.of(id(new KeyId(row, new UUID(0, 1))), rangeOf(row).getLast());
+    }
+
+    private Set<ChildKey> findWithMore(SqlSession session, List<ChildKey> rows, int size,
+            Function<ChildKey, List<Object>> range) throws SQLException {
         Set<ChildKey> large = new HashSet<>();
         for (List<ChildKey> part : session.split(rows, (_) -> 0)) {
-            large.addAll(session.query(selectLarge(session, part), (found) -> part.get(found.getInt(1))));
+            large.addAll(session.query(selectLarge(session, part.stream().map(range).toList(), size),
+                    (found) -> part.get(found.getInt(1))));
         }
         return large;
     }
 
-    private Sql selectLarge(SqlSession session, List<ChildKey> rows) {
-        int size = 10 * PURGE_SIZE.get();
+    private Sql selectLarge(SqlSession session, List<List<Object>> ranges, int size) {
         CombinedStatements combined = session.dialect().combinedStatements();
         if (combined != null) {
-            return combined.findLargeKeyRanges(this.table, rows.stream().map(this::rangeOf).toList(), size);
+            return combined.findLargeKeyRanges(this.table, ranges, size);
         }
         Sql sql = new Sql("");
-        for (int i = 0; i < rows.size(); i++) {
+        for (int i = 0; i < ranges.size(); i++) {
             sql.add(((i > 0) ? " union all " : "") + "(select " + i + " from " + this.table)
-                .add(whereChild(rows.get(i)))
+                .add(" where id between ? and ?", ranges.get(i).toArray())
                 .add(" order by id" + session.dialect().rowAfter(size) + ")");
         }
         return sql;
@@ -157,12 +172,19 @@ record KeyTable(String table, String hubId, Duration retention) {
     }
 
     void deleteAll(SqlSession session, List<ChildKey> rows) throws SQLException {
+        deleteRanges(session, rows.stream().map(this::rangeOf).toList());
+    }
+
+    void deleteExceptRemovals(SqlSession session, List<ChildKey> rows) throws SQLException {
+        deleteRanges(session, rows.stream().map(this::rangeAfterRemoval).toList());
+    }
+
+    private void deleteRanges(SqlSession session, List<List<Object>> ranges) throws SQLException {
         // The combined statement would change settings of the application's transaction.
         CombinedStatements combined = session.isShared() ? null : session.dialect().combinedStatements();
-        for (List<ChildKey> part : session.split(rows, (_) -> 0)) {
-            session.update(
-                    (combined != null) ? combined.deleteKeyRanges(this.table, part.stream().map(this::rangeOf).toList())
-                            : session.dialect().deleteFrom(this.table).add(whereChildren(part)));
+        for (List<List<Object>> part : session.split(ranges, (_) -> 0)) {
+            session.update((combined != null) ? combined.deleteKeyRanges(this.table, part)
+                    : session.dialect().deleteFrom(this.table).add(whereRanges(part)));
         }
     }
 

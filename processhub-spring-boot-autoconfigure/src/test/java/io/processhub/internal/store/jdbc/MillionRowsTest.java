@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -17,6 +18,7 @@ import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.ErasureSelector;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.durability.JdbcStates;
@@ -34,6 +36,7 @@ import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.TransactionalStore.KeyListing;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.EntityStore.Entry;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.TestApplications;
@@ -105,6 +108,7 @@ class MillionRowsTest {
             operations.values().forEach((operation) -> IntStream.range(0, 20).forEach((_) -> operation.run()));
             fill(jdbc);
             for (String statistics : List.of("outdated", "current")) {
+                checkErasure(database, () -> reads.applyAsLong(jdbc));
                 operations.forEach((name, operation) -> {
                     long nanos = 0;
                     long most = 0;
@@ -126,6 +130,17 @@ class MillionRowsTest {
                         + "PROCESSHUB_ENTITY, PROCESSHUB_STATE, PROCESSHUB_CHILD, PROCESSHUB_KEY, PROCESSHUB_MESSAGE");
             }
         }
+    }
+
+    /** A search reads each message about twice. */
+    private static void checkErasure(DataSource database, LongSupplier reads) {
+        MessageSearch search = new MessageSearch(new SqlExecutor(database, TestApplications.LONG), "PROCESSHUB_MESSAGE",
+                "hub");
+        long before = reads.getAsLong();
+        long begin = System.nanoTime();
+        search.search(ErasureSelector.ofPrefix("absent/"), (page) -> assertThat(page).isEmpty());
+        System.out.printf("search for an erasure: %.1f s%n", (System.nanoTime() - begin) / 1e9);
+        assertThat(reads.getAsLong() - before).isBetween(1L, 2_500_000L);
     }
 
     /** Spread the alarms over 24 hours, in an order unrelated to the keys. */

@@ -41,6 +41,12 @@ public class InboxQueries {
         return new Sql(" and ready_at >= ? and (ready_at > ? or ready_at = ? and seq > ?)", time, time, time, sequence);
     }
 
+    /** Return the condition for the messages up to and including a position. */
+    public Sql andUpTo(long time, long sequence) {
+        return new Sql(" and ready_at <= ? and (ready_at < ? or ready_at = ? and seq <= ?)", time, time, time,
+                sequence);
+    }
+
     /** Return a time before which a queue has no message. */
     public long startOf(SqlSession session, String queue, long now) throws SQLException {
         return Long.MIN_VALUE;

@@ -62,6 +62,11 @@ final class PostgresInboxQueries extends InboxQueries {
     }
 
     @Override
+    public Sql andUpTo(long time, long sequence) {
+        return new Sql(" and (ready_at, seq) <= (?, ?)", time, sequence);
+    }
+
+    @Override
     public long startOf(SqlSession session, String queue, long now) throws SQLException {
         SnapshotHorizon.Held held = this.horizon.held();
         return (held != null) ? held.floors().ofQueue(session, queue, held.settled(), now) : Long.MIN_VALUE;

@@ -1,0 +1,235 @@
+package io.processhub.internal.store.jdbc;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
+
+import io.processhub.ErasureSelector;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.size.Size;
+import io.processhub.internal.store.ErasureStore.MessageRow;
+import io.processhub.internal.store.ErasureStore.Section;
+import io.processhub.internal.store.SharedRequests;
+import io.processhub.internal.store.jdbc.dialect.Dialect;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.dialect.SqlSession;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches all of a hub's messages for an erasure. Indexes of senders, groups and
+ * compensations would slow down every delivery, so the database filters the rows instead.
+ * Each statement reads a bounded part, and concurrent erasures share a scan. Thread-safe.
+ */
+final class MessageSearch {
+
+    /** How many rows a statement returns. */
+    private static final Size PAGE = new Size("MessageSearch.PAGE", 1000, 10);
+
+    /** How many rows a statement filters. */
+    private static final Size WINDOW = new Size("MessageSearch.WINDOW", 20_000, 500);
+
+    /** Lets about a hundred searches share a scan. */
+    private static final int SEARCH_BYTES = 2500;
+
+    private static final int CONCURRENT_ACTIONS = 4;
+
+    /** The characters that JSON may store as escapes. */
+    private static final Pattern ESCAPED = Pattern.compile("[^ -~]|[\"\\\\]");
+
+    /** An operator's retry makes a dead letter pending, so those come first. */
+    private static final List<Section> SECTIONS = List.of(Section.DEAD, Section.PENDING, Section.STARTED,
+            Section.DISCARDED, Section.COMPENSATED, Section.PAUSE);
+
+    private final SqlExecutor executor;
+
+    private final String table;
+
+    private final List<String> queues;
+
+    private final SharedRequests<Search, Boolean> scans = new SharedRequests<>(this::scan);
+
+    /** Shrinks after a failure, because a slow disk could time out forever. */
+    private volatile int window = WINDOW.get();
+
+    MessageSearch(SqlExecutor executor, String table, String hubId) {
+        this.executor = executor;
+        this.table = table;
+        this.queues = SECTIONS.stream().map((section) -> TextDigest.hex(hubId, section.name())).toList();
+    }
+
+    String queue(Section section) {
+        return this.queues.get(SECTIONS.indexOf(section));
+    }
+
+    void search(ErasureSelector selector, Consumer<List<MessageRow>> action) {
+        Search search = new Search(selector, action);
+        this.scans.execute(search, SEARCH_BYTES);
+        if (search.failure != null) {
+            throw search.failure;
+        }
+    }
+
+    private boolean scan(List<Search> searches) {
+        int size = this.window;
+        try {
+            Sql filter = filterOf(searches.stream().map((search) -> search.selector).toList());
+            List<MessageRow> all = this.executor.execute((session) -> readAtOnce(session, filter, size)).orElse(null);
+            if (all != null) {
+                deliver(all, searches);
+            }
+            else {
+                SECTIONS.forEach((section) -> scan(section, filter, size, searches));
+            }
+            this.window = Math.min(2 * size, WINDOW.get());
+            return true;
+        }
+        catch (RuntimeException ex) {
+            this.window = Math.max(size / 4, WINDOW.minimum());
+            throw ex;
+        }
+    }
+
+    /** Return all matches if the hub has few messages, which saves most round trips. */
+    private Optional<List<MessageRow>> readAtOnce(SqlSession session, Sql filter, int size) throws SQLException {
+        Dialect dialect = session.dialect();
+        Sql from = new Sql(" from " + this.table + " where ").in("queue", this.queues);
+        if (session.exists(
+                new Sql(dialect.byIndex() + "select 1").add(from).add(" order by queue" + dialect.rowAfter(size)))) {
+            return Optional.empty();
+        }
+        return Optional.of(read(session, from.add(filter))).filter((rows) -> rows.size() < PAGE.get());
+    }
+
+    private void scan(Section section, Sql filter, int size, List<Search> searches) {
+        Position next = Position.START;
+        while (!next.equals(Position.END) && searches.stream().anyMatch((search) -> search.failure == null)) {
+            Position start = next;
+            Position end = this.executor.execute((session) -> findEnd(session, section, start, size));
+            List<MessageRow> page = this.executor
+                .execute((session) -> readWindow(session, section, start, end, filter));
+            deliver(page, searches);
+            next = (page.size() < PAGE.get()) ? end : new Position(page.getLast().readyAt(), page.getLast().sequence());
+        }
+    }
+
+    private Sql rowsAfter(SqlSession session, Section section, Position start) {
+        return new Sql(" from " + this.table + " where queue = ?", queue(section))
+            .add(session.dialect().inboxQueries(this.table).andAfter(start.time(), start.sequence()));
+    }
+
+    private Position findEnd(SqlSession session, Section section, Position start, int size) throws SQLException {
+        Sql sql = new Sql(session.dialect().byIndex() + "select ready_at, seq").add(rowsAfter(session, section, start))
+            .add(" order by queue, ready_at, seq" + session.dialect().rowAfter(size - 1));
+        List<Position> found = session.query(sql, (row) -> new Position(row.getLong(1), row.getLong(2)));
+        return found.isEmpty() ? Position.END : found.getFirst();
+    }
+
+    private List<MessageRow> readWindow(SqlSession session, Section section, Position start, Position end, Sql filter)
+            throws SQLException {
+        return read(session,
+                rowsAfter(session, section, start)
+                    .add(session.dialect().inboxQueries(this.table).andUpTo(end.time(), end.sequence()))
+                    .add(filter));
+    }
+
+    private List<MessageRow> read(SqlSession session, Sql from) throws SQLException {
+        Sql sql = new Sql(session.dialect().byIndex() + "select queue, ready_at, seq, slot, id, sender, receiver,"
+                + " compensation, case when status = 'PAUSE' then args else context end")
+            .add(from)
+            .add(" order by queue, ready_at, seq" + session.dialect().limit(PAGE.get()));
+        return session.query(sql,
+                (row) -> new MessageRow(SECTIONS.get(this.queues.indexOf(row.getString(1))), row.getLong(2),
+                        row.getLong(3), row.getString(4), row.getString(5), row.getString(6), row.getString(7),
+                        row.getString(8), row.getString(9)));
+    }
+
+    private static void deliver(List<MessageRow> page, List<Search> searches) {
+        if (!page.isEmpty()) {
+            var _ = searches.stream()
+                .gather(Gatherers.mapConcurrent(CONCURRENT_ACTIONS, (search) -> search.accept(page)))
+                .toList();
+        }
+    }
+
+    /** Return a condition that holds for every row that concerns one of the selectors. */
+    private static Sql filterOf(List<ErasureSelector> selectors) {
+        List<String> inJson = selectors.stream().map((selector) -> unescapedPartOf(textOf(selector))).toList();
+        Sql sql = new Sql(" and (status = 'PAUSE' and (").each(inJson, "position(? in args) > 0", " or ", List::of)
+            .add(") or compensation is not null and (")
+            .each(inJson, "position(? in compensation) > 0", " or ", List::of)
+            .add(")");
+        List<String> entities = new ArrayList<>();
+        for (ErasureSelector selector : selectors) {
+            String text = textOf(selector);
+            if (selector.group() != null) {
+                sql.add(" or position(? in context) > 0", unescapedPartOf(text));
+            }
+            else if (selector.prefix() != null) {
+                sql.add(" or position(? in sender) > 0 or position(? in receiver) > 0", text, text);
+            }
+            else {
+                entities.add(text);
+            }
+        }
+        if (!entities.isEmpty()) {
+            sql.add(" or ").in("sender", entities).add(" or ").in("receiver", entities);
+        }
+        return sql.add(")");
+    }
+
+    /** Return the group, or a text that each selected child ID contains. */
+    private static String textOf(ErasureSelector selector) {
+        String group = selector.group();
+        String type = selector.type();
+        return (group != null) ? group : ((type != null) ? EntityKeys.prefixOf(type) : "/")
+                + ((selector.id() != null) ? selector.id() : selector.prefix());
+    }
+
+    private static String unescapedPartOf(String text) {
+        return ESCAPED.splitAsStream(text).max(Comparator.comparingInt(String::length)).orElse("");
+    }
+
+    private record Position(long time, long sequence) {
+
+        static final Position START = new Position(Long.MIN_VALUE, 0);
+
+        static final Position END = new Position(Long.MAX_VALUE, Long.MAX_VALUE);
+
+    }
+
+    /** One erasure's part in a scan. Its failure does not affect the others. */
+    private static final class Search {
+
+        private final ErasureSelector selector;
+
+        private final Consumer<List<MessageRow>> action;
+
+        private volatile @Nullable RuntimeException failure;
+
+        Search(ErasureSelector selector, Consumer<List<MessageRow>> action) {
+            this.selector = selector;
+            this.action = action;
+        }
+
+        Search accept(List<MessageRow> page) {
+            try {
+                if (this.failure == null) {
+                    this.action.accept(page);
+                }
+            }
+            catch (RuntimeException ex) {
+                this.failure = ex;
+            }
+            return this;
+        }
+
+    }
+
+}
