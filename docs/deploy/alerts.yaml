@@ -41,7 +41,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot reach the arbiter database of hub {{ $labels.hub }}."
+          summary: "{{ $labels.instance }} cannot write to the arbiter database of hub {{ $labels.hub }}."
           description: >-
             Bring the database back, and do not restart members. Children stop when a member is lost or the outage timeout
             elapses. See docs/production/database-failures.md#database-outages-and-copies

@@ -31,7 +31,8 @@ public final class NoQuorumException extends ProcessHubException {
     public NoQuorumException(String hubId, Quorum quorum) {
         super("hub '" + hubId + "' has no quorum on this member: " + quorum.lack()
                 + "; children cannot be called, started or"
-                + " stopped until the quorum is restored. If members are permanently lost, call resetClusterSize().");
+                + " stopped until the quorum is restored. Check the other members and any arbiter database."
+                + " Call resetClusterSize() only if members are permanently lost.");
         this.quorum = quorum;
     }
 

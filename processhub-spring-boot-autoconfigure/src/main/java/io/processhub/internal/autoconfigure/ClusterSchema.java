@@ -109,7 +109,7 @@ record ClusterSchema(DataSource database, DurableTables tables) {
             if (isMissing(memberTable())) {
                 throw new HubStartException(
                         "Failed to create or read the table " + memberTable() + ": " + FailureText.withRoot(ex),
-                        "Check the privileges of the database user.", ex);
+                        "Connect to a writable database, and check the privileges of its user.", ex);
             }
         }
     }

@@ -108,7 +108,7 @@ public final class DatabaseArbitration {
                 throw startFailure(String.valueOf(ex.getMessage()), "Point the DataSource at a supported database", ex);
             }
             catch (DataAccessException | IllegalStateException ex) {
-                log.warn("The arbiter database for {} is unreachable. No children run until it responds: {}", STRATEGY,
+                log.warn("Failed to create or read the table for {}. No children run until it is writable: {}", STRATEGY,
                         String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
                 return false;
             }

@@ -152,7 +152,7 @@ final class CallLanes implements CallReplies {
     private CallRoutes.Route route(ChildKey key, CallLane lane) {
         if (this.routes.holdsCalls()) {
             return new CallRoutes.Route.Held(
-                    "this member is not in contact with the cluster yet, or was paused or cut off");
+                    "this member is not in contact with the cluster yet, was paused or cut off, or cannot renew its lease");
         }
         CallRoutes.Route route = this.routes.find(key, lane.hint());
         MemberId owner = (route instanceof CallRoutes.Route.Unknown && !lane.isRedirected())

@@ -148,7 +148,7 @@ final class EffectExecutor {
             case ProcessHubEvent.QuorumLost _ when this.threads.isDrained() ->
                 log.debug("Hub {}: The drained member no longer has a quorum.", this.hubId);
             case ProcessHubEvent.QuorumLost lost -> log.warn(
-                    "Hub {}: Quorum lost: {}. Children on this member stop until enough voters return or are removed: {}",
+                    "Hub {}: Quorum lost: {}. Children on this member stop until it has a quorum again (its health details say what to check): {}",
                     this.hubId, new Quorum(false, lost.visible(), lost.required()).lack(), childrenHere());
             case ProcessHubEvent.QuorumRegained regained ->
                 log.info("Hub {}: Quorum reached: {} voting members are visible, {} are required", this.hubId,

@@ -417,7 +417,7 @@ final class Arbitration implements VoterSetManager {
     private void onResponse(@Nullable ArbiterRecord last, Request request) {
         if (this.arbiterFailure != null) {
             this.arbiterFailure = null;
-            this.member.info("The arbiter is reachable again.");
+            this.member.info("Requests to the arbiter database succeed again.");
         }
         Effect.CallArbiter question = request.effect();
         boolean voted = this.voting.mayVote();
@@ -479,15 +479,16 @@ final class Arbitration implements VoterSetManager {
         backOff();
         if (this.arbiterFailure == null && this.voting.isEstablished()
                 && this.arbiterLease.isShort(this.voting.term().ballot())) {
-            this.member.warn("The arbiter is unreachable (" + failure
+            this.member.warn("A request to the arbiter database failed (" + failure
                     + "). Another member may take over, so children on this member are suspended within "
                     + this.arbiterLease.shortTimeout().toMillis() + " ms (" + shortTimeoutSource()
                     + ") unless the arbiter accepts a write.");
         }
         else if (this.arbiterFailure == null) {
-            this.member.warn("The arbiter is unreachable (" + failure + "). Connected members continue for up to "
-                    + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage)."
-                    + " If a member fails in the meantime, its children cannot be taken over.");
+            this.member.warn("A request to the arbiter database failed (" + failure
+                    + "). Until one succeeds, children that are running continue for up to " + this.outage.toSeconds()
+                    + " s (processhub.partition-tolerance.database.outage)."
+                    + " If no member can write to the database and one of them fails, all children stop.");
         }
         this.arbiterFailure = failure;
     }

@@ -437,8 +437,8 @@ public final class Lease {
         Instant sentAt = peer.timedSentAt;
         if (sentAt != null && answer.sequence() == peer.timedSequence && !answer.voter().equals(this.member.self())) {
             peer.latency.responded("Member " + answer.voter(), sentAt, voteTimeout(),
-                    "for its vote to count (processhub.lease-duration). Until it does, or the network is faster,"
-                            + " children may be unable to start, move or run on this member.");
+                    "for its vote to count. Until it does, or processhub.lease-duration is well above that response"
+                            + " time, children may be unable to start, move or run on this member.");
         }
         if (answer.sequence() >= peer.timedSequence) {
             peer.timedSentAt = null;

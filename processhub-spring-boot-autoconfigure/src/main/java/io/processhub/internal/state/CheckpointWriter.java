@@ -406,7 +406,7 @@ public final class CheckpointWriter {
             return null;
         }
         if (this.refused) {
-            return "a newer claim owns the state";
+            return "a newer claim owns the state, or the store has lost an earlier write";
         }
         String cause = (failure != null) ? FailureText.withRoot(failure) : null;
         if (this.writing) {

@@ -256,10 +256,10 @@ public final class SqlExecutor {
             return operation.await(result, operation::timeout);
         }
         catch (TimeoutException ex) {
-            String reason = (operation.abandon(result) ? "no response within " + this.workLimit.toMillis() + " ms"
+            String reason = (operation.abandon(result)
+                    ? "no response within " + this.workLimit.toMillis() + " ms" + workLimitProperty()
                     : "no connection within " + this.limit.toMillis() + " ms from " + poolName()
-                            + "; the pool is exhausted or cannot reach the database")
-                    + " (processhub.durability.time-limit)"
+                            + "; the pool is exhausted or cannot reach the database (processhub.durability.time-limit)")
                     + Optional.ofNullable(this.dialect).map(Dialect::timeoutHint).orElse("");
             // One slow operation must not fail the others.
             if (Time.since(operation.respondedAt).compareTo(this.limit.dividedBy(2)) > 0) {
@@ -294,7 +294,12 @@ public final class SqlExecutor {
                 ? this.database.toString() : this.database.getClass().getName();
     }
 
-    private static String describe(Throwable failure) {
+    /** A separate timeout for the work cannot be configured. */
+    private String workLimitProperty() {
+        return this.workLimit.equals(this.limit) ? " (processhub.durability.time-limit)" : "";
+    }
+
+    private String describe(Throwable failure) {
         if (!(failure instanceof SQLException error)) {
             return FailureText.withRoot(failure);
         }
@@ -306,7 +311,7 @@ public final class SqlExecutor {
             return "another transaction has locked or changed the row (" + message + ")";
         }
         if (SqlFailure.TIMEOUT.matches(error)) {
-            return message + " (processhub.durability.time-limit)";
+            return message + workLimitProperty();
         }
         Throwable cause = NestedExceptionUtils.getMostSpecificCause(error);
         String root = Objects.toString(cause.getMessage(), cause.toString());
