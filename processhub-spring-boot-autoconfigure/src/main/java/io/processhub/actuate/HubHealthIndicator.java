@@ -102,11 +102,10 @@ public final class HubHealthIndicator implements HealthIndicator {
         }
         Vitals vitals = hub.vitals();
         if (vitals.arbiterFailure() != null) {
-            details.put("database",
-                    "the last request to the arbiter database failed (" + vitals.arbiterFailure()
-                            + "). Until a request succeeds, no voter can be added or evicted. Children that are still"
-                            + " running continue for at most processhub.partition-tolerance.database.outage, and stop"
-                            + " earlier if a member is lost.");
+            details.put("database", "the last request to the arbiter database failed (" + vitals.arbiterFailure()
+                    + "). Until a request succeeds, this member cannot add or evict a voter. Children that are still"
+                    + " running continue for at most processhub.partition-tolerance.database.outage, and may stop"
+                    + " earlier if a member is lost, was just evicted, or is the only one (lone-outage).");
         }
         Optional.ofNullable(vitals.writes().problem()).ifPresent((problem) -> details.put("writes", problem));
         Optional.ofNullable(vitals.alarms().problem()).ifPresent((problem) -> details.put("alarms", problem));
@@ -176,12 +175,12 @@ public final class HubHealthIndicator implements HealthIndicator {
      */
     private String noQuorumReason(Quorum quorum) {
         if (this.hub instanceof LocalHub local && local.isCallOnly()) {
-            return "this member only calls, and no worker is available. Check that one is running with the same processhub.hub-id, processhub.cluster.name and database.";
+            return "this member only calls, and no worker is available. Check that one has a quorum and runs with the same processhub.hub-id, processhub.cluster.name and database.";
         }
         String effect = "no quorum: this member runs no children and cannot start or stop any";
         if (this.hub instanceof LocalHub local && local.vitals().arbitrated()) {
             return effect + " until the arbiter database lists it as a voter and all voters confirm its lease."
-                    + " Check that the database and the other members are reachable. If all previous voters"
+                    + " Check that the database commits writes and the other members are reachable. If all previous voters"
                     + " were killed, new members may wait for processhub.partition-tolerance.database.outage;"
                     + " call resetClusterSize to skip the wait only if those voters are permanently down.";
         }
@@ -199,8 +198,8 @@ public final class HubHealthIndicator implements HealthIndicator {
         else if (this.hub instanceof LocalHub local && local.isCutOff()) {
             health = Health.outOfService()
                 .withDetail(REASON,
-                        "this member's children are suspended, because another member does not respond and the"
-                                + " database commits too slowly or not at all. Check that this member reaches the primary server.");
+                        "this member's children are suspended, because it has neither the votes of all members nor"
+                                + " a recent commit in the database. Check that it reaches the primary server, and that commits complete in time.");
         }
         else if (unhealthy.isFailing(this.failingShare)) {
             health = Health.outOfService().withDetail(REASON, unhealthy.failing());

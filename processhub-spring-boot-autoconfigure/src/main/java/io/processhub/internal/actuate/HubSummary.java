@@ -91,7 +91,7 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
     private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls) {
         List<Warning> warnings = (tls != null) ? tlsWarnings(tls) : new ArrayList<>();
         Vitals vitals = hub.vitals();
-        add(warnings, "Writes to the durable store are failing or slow", vitals.writes().problem());
+        add(warnings, "Writes to the durable store are failing or slow, or were lost", vitals.writes().problem());
         add(warnings, "Alarms are failing or late", vitals.alarms().problem());
         add(warnings, "This member is short of memory", hub.memory().problem());
         add(warnings, "The database holds a long snapshot", hub.messages().snapshotProblem().orElse(null));

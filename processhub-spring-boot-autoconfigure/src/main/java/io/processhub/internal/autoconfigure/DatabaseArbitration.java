@@ -108,8 +108,8 @@ public final class DatabaseArbitration {
                 throw startFailure(String.valueOf(ex.getMessage()), "Point the DataSource at a supported database", ex);
             }
             catch (DataAccessException | IllegalStateException ex) {
-                log.warn("Failed to create or read the table for {}. No children run until it is writable: {}", STRATEGY,
-                        String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
+                log.warn("Failed to create or read the table for {}. No children run until it is writable: {}",
+                        STRATEGY, String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
                 return false;
             }
         }

@@ -139,7 +139,7 @@ public final class HubMeters implements MeterBinder {
         meters.gauge("processhub.quorum", (hub) -> (hub.isAlive() && hub.quorum().held()) ? 1 : 0,
                 "1 if this member may run children, 0 if not");
         meters.gauge("processhub.arbiter", (hub) -> arbiter(hub.vitals()),
-                "1 if this member can reach the arbiter database, 0 if not");
+                "0 if this member's last request to the arbiter database failed, otherwise 1");
         // The registry must not be cached, because every start of the hub creates a new
         // one.
         meters.gauge("processhub.registry.size", (hub) -> hub.registry().size(), "Children on all members");

@@ -132,10 +132,10 @@ final class HikariReserve implements AutoCloseable {
             throw deferral(work);
         }
         if (permit == null) {
-            throw work.deny(new SQLTransientConnectionException(
-                    "No connection from " + this.pool.getPoolName() + " within " + this.pool.getConnectionTimeout()
-                            + " ms, because messages, alarms and scheduled methods hold their share of the pool."
-                            + " If the database responds normally, call slow services outside transactions, or enlarge the pool."));
+            throw work.deny(new SQLTransientConnectionException("No connection from " + this.pool.getPoolName()
+                    + " within " + this.pool.getConnectionTimeout()
+                    + " ms, because messages, alarms and scheduled methods hold their share of the pool."
+                    + " If the database responds normally, call slow services outside transactions, or enlarge the pool."));
         }
         try {
             IConcurrentBagEntry entry = poll(end, () -> {
