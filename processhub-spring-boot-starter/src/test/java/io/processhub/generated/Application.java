@@ -40,6 +40,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
@@ -153,6 +154,13 @@ class Application {
 
     Object inTransaction(TransactionCallback<Object> action) {
         return this.transactions.getObject().execute(action);
+    }
+
+    /** The previous release lacks the event. */
+    @Bean
+    @ConditionalOnClass(name = "io.processhub.MessageIncidentEvent")
+    Object incidents() {
+        return new WaitAudit.Incidents(this.journal);
     }
 
     @Bean

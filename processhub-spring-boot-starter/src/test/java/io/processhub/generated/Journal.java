@@ -43,6 +43,9 @@ final class Journal {
         /** A hook has received the event that it waits for. */
         HOOKED,
 
+        /** The hub has published the kind of incident that the subject names. */
+        INCIDENT,
+
         /** The hub has logged a warning, or published an event about a failure. */
         DISTURBED
 

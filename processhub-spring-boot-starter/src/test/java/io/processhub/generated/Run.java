@@ -195,9 +195,7 @@ final class Run implements AutoCloseable {
             }
         }
         WaitAudit waits = new WaitAudit(this.plan, this.journal);
-        if (!this.plan.isDisruptive() && !this.plan.has(Event.PREVIOUS_RELEASE)) {
-            loops.add(inBackground(() -> observeWaits(waits)));
-        }
+        loops.add(inBackground(() -> observeWaits(waits)));
         List<Event> events = new ArrayList<>(this.plan.all(Event.class));
         Collections.shuffle(events, this.random);
         // The member of the previous release is the oldest.
@@ -216,7 +214,8 @@ final class Run implements AutoCloseable {
         await("all work has ended", bound(), this.audit::isSettled);
         Files.write(Path.of("target", "generated", String.valueOf(this.plan.seed()), "tables"), this.database.dump());
         this.audit.assertSafe();
-        waits.verify(bound());
+        waits.verify(bound(), this.audit);
+        await("the incidents are published", bound(), waits::hasIncidents);
         if (!this.plan.isDisruptive()) {
             this.audit.assertQuiet();
         }
@@ -232,8 +231,9 @@ final class Run implements AutoCloseable {
     private void observeWaits(WaitAudit waits) {
         Random choice = new Random(this.plan.seed());
         while (!this.ending) {
-            waits.add(this.members.execute(caller(choice), WaitAudit.request()));
-            Worker.waitIf(true, Duration.ofSeconds(1));
+            // This leaves out the member of the previous release.
+            waits.add(this.members.execute(Math.max(caller(choice), lastingMember()), WaitAudit.request()));
+            Worker.waitIf(true, this.plan.latency().plusSeconds(1));
         }
     }
 

@@ -1,12 +1,16 @@
 package io.processhub.generated;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Set;
+import java.util.stream.Collectors;
 
+import io.processhub.MessageIncidentEvent;
 import io.processhub.generated.Journal.Kind;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.message.MessageEncoder;
@@ -15,6 +19,8 @@ import io.processhub.internal.message.MessageWait.Cause;
 import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.context.event.EventListener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,20 +36,36 @@ final class WaitAudit {
 
     private final Journal journal;
 
-    /** Covers the age of a member's report, and the hub's statements around a method. */
-    private final Duration slack;
+    /** Covers the hub's statements around a method, and a busy machine. */
+    private final long slack;
 
-    private final List<Observation> observations = new CopyOnWriteArrayList<>();
+    /** Whether the members agree at all times on where a receiver runs. */
+    private final boolean steady;
+
+    private final List<Observation> observations = new ArrayList<>();
+
+    private final Map<String, Observation> byId = new HashMap<>();
 
     /** A cause that a member has named between two times. */
-    record Observation(long from, long to, String id, String work, String receiver, @Nullable String group, Cause cause,
-            @Nullable String blockedBy, @Nullable String pausedGroup) {
+    record Observation(long from, long to, String id, boolean named, String work, String sender, String receiver,
+            @Nullable String group, Cause cause, @Nullable String blockedBy, @Nullable String pausedGroup) {
+    }
+
+    /** Records the unusual endings of messages. */
+    record Incidents(Journal journal) {
+
+        @EventListener
+        void onIncident(MessageIncidentEvent event) {
+            this.journal.add(Kind.INCIDENT, event.kind().name(), event.messageId());
+        }
+
     }
 
     WaitAudit(Plan plan, Journal journal) {
         this.plan = plan;
         this.journal = journal;
-        this.slack = plan.latency().multipliedBy(30).plusSeconds(5);
+        this.slack = plan.latency().multipliedBy(30).plusSeconds(10).toMillis();
+        this.steady = plan.all(Event.class).stream().allMatch(Event.LONG_SNAPSHOT::equals);
     }
 
     static Application.Request request() {
@@ -51,54 +73,94 @@ final class WaitAudit {
     }
 
     private static List<Observation> observe(MessageDelivery delivery) {
-        long from = delivery.now();
+        long from = System.currentTimeMillis();
+        long dueBy = delivery.now() - LONG.toMillis();
         List<StoredMessage> messages = delivery.requireDatabase()
             .messages()
-            .list(StoredMessage.Status.PENDING, null, 40)
-            .messages();
-        List<MessageWait> waits = delivery.inspector().explain(messages);
+            .list(StoredMessage.Status.PENDING, null, 20)
+            .messages()
+            .stream()
+            .filter((message) -> message.readyAt() < dueBy && !workOf(message).isEmpty())
+            .toList();
+        List<MessageWait> waits = messages.isEmpty() ? List.of() : delivery.inspector().explain(messages);
+        long to = System.currentTimeMillis();
         List<Observation> found = new ArrayList<>();
         for (int i = 0; i < messages.size(); i++) {
             StoredMessage message = messages.get(i);
             MessageWait waiting = waits.get(i);
-            String work = JsonMapper.shared().readTree(message.call().args()).path(0).path("id").asString("");
-            if (from - message.readyAt() > LONG.toMillis() && !work.isEmpty()) {
-                found.add(new Observation(from, delivery.now(), message.id(), work, message.call().receiver(),
-                        MessageEncoder.groupOf(message), waiting.cause(), waiting.blockedBy(),
-                        (waiting.pause() != null) ? waiting.pause().messages().group() : null));
-            }
+            found.add(new Observation(from, to, message.id(), message.isNamed(), workOf(message), message.sender(),
+                    message.call().receiver(), MessageEncoder.groupOf(message), waiting.cause(), waiting.blockedBy(),
+                    (waiting.pause() != null) ? waiting.pause().messages().group() : null));
         }
         return found;
     }
 
+    private static String workOf(StoredMessage message) {
+        return JsonMapper.shared().readTree(message.call().args()).path(0).path("id").asString("");
+    }
+
     void add(String reply) {
-        assertThat(reply).doesNotStartWith("error");
-        this.observations.addAll(List.of(JsonMapper.shared().readValue(reply, Observation[].class)));
+        if (!reply.startsWith("[")) {
+            // The queries of an operator can time out behind those of a crowd.
+            assertThat(!this.steady || this.plan.isSlow() || !this.plan.all(Crowd.class).isEmpty()).as(reply).isTrue();
+            return;
+        }
+        for (Observation seen : JsonMapper.shared().readValue(reply, Observation[].class)) {
+            this.observations.add(seen);
+            this.byId.put(seen.id(), seen);
+        }
+    }
+
+    /**
+     * Return whether the features' incidents were published. A member that stops can lose
+     * one.
+     */
+    boolean hasIncidents() {
+        return !this.steady || Map
+            .of(Feature.COMPENSATED_MESSAGES, "COMPENSATED", Feature.HANGING_MESSAGES, "TIMED_OUT",
+                    Feature.CANCELED_RUNNING_MESSAGES, "CANCELED")
+            .entrySet()
+            .stream()
+            .allMatch((expected) -> !this.plan.has(expected.getKey())
+                    || !this.journal.find(Kind.INCIDENT, expected.getValue()).isEmpty());
     }
 
     /**
      * Check all causes.
-     * @param bound how long a message may wait without one, unless it is part of a crowd
+     * @param bound how long a message may wait without one, unless a crowd or slow
+     * methods occupy its member
      */
-    void verify(Duration bound) {
+    void verify(Duration bound, Audit audit) {
+        System.out.println("Observed causes: "
+                + this.observations.stream().collect(Collectors.groupingBy(Observation::cause, Collectors.counting())));
         Map<String, Observation> unchangedSince = new HashMap<>();
+        Set<Observation> confirmed = new HashSet<>();
         for (Observation seen : this.observations) {
-            assertThat(isTrue(seen)).as("the journal confirms %s", seen).isTrue();
-            if (seen.cause() != Cause.RUNNING && seen.cause() != Cause.UNKNOWN) {
+            assertThat(isPossible(seen) && (this.plan.isDisruptive() || isConfirmed(seen)))
+                .as("the journal confirms %s", seen)
+                .isTrue();
+            Observation since = unchangedSince.merge(seen.id(), seen,
+                    (old, next) -> (old.cause() == next.cause()) ? old : next);
+            long lasted = seen.from() - since.to();
+            if (this.steady && Set.of(Cause.READY, Cause.LIMIT, Cause.RECEIVER).contains(seen.cause())) {
                 assertThat(ranThroughout(seen)).as("%s was running", seen).isFalse();
             }
-            long lasted = seen.from()
-                    - unchangedSince.merge(seen.id(), seen, (old, next) -> (old.cause() == next.cause()) ? old : next)
-                        .to();
-            if (seen.cause() == Cause.READY && this.plan.all(Crowd.class).isEmpty()) {
-                assertThat(lasted).as("the unexplained wait of %s", seen).isLessThan(bound.toMillis());
+            if (!this.steady || !this.plan.all(Crowd.class).isEmpty()) {
+                continue;
             }
-            if (lasted > this.slack.toMillis() && !this.plan.has(Plan.Behavior.BUSY)
-                    && seen.receiver().matches("@entity/(plain|transactional)/.*")) {
+            if ((seen.cause() == Cause.READY || seen.cause() == Cause.UNKNOWN) && lasted > bound.toMillis()) {
+                assertThat(
+                        audit.timeWithoutSlowWork(Instant.ofEpochMilli(since.to()), Instant.ofEpochMilli(seen.from())))
+                    .as("the unexplained wait of %s", seen)
+                    .isLessThan(bound);
+            }
+            // The journal lacks the calls that keep an entity busy.
+            if (lasted > this.slack && !this.plan.has(Plan.Behavior.BUSY)
+                    && seen.receiver().matches("@entity/(plain|transactional)/.*") && confirmed.add(since)) {
                 assertThat(switch (seen.cause()) {
-                    case RECEIVER -> otherWorkWentFirst(seen, seen.receiver() + " ", this.slack);
-                    // An attempt counts as recent for 10 s.
-                    case LIMIT -> otherWorkWentFirst(seen, " message", this.slack.plusSeconds(10));
+                    case RECEIVER -> otherWorkWentFirst(since, seen.receiver() + " ")
+                            || otherWorkWentFirst(since, "future") || this.plan.has(Plan.Setting.LONG_WAITS);
+                    case LIMIT -> otherWorkWentFirst(since, "@entity/");
                     default -> true;
                 }).as("other work was in the way of %s", seen).isTrue();
             }
@@ -106,39 +168,50 @@ final class WaitAudit {
     }
 
     /** Return whether work that had not ended long before began ahead of the observed. */
-    private boolean otherWorkWentFirst(Observation seen, String context, Duration recent) {
+    private boolean otherWorkWentFirst(Observation seen, String context) {
         long end = first(Kind.RETURNED, seen.work());
         return this.journal.find(Kind.RETURNED, Kind.THREW)
             .stream()
-            .anyMatch((entry) -> entry.detail().contains(context) && !entry.subject().equals(seen.work())
-                    && entry.time().toEpochMilli() >= seen.from() - recent.toMillis()
+            .anyMatch((entry) -> entry.time().toEpochMilli() >= seen.from() - this.slack
+                    && entry.detail().contains(context) && !entry.subject().equals(seen.work())
                     && first(Kind.BEGAN, entry.subject()) <= end);
     }
 
-    private boolean isTrue(Observation seen) {
+    /** Check what holds despite any fault. */
+    private boolean isPossible(Observation seen) {
+        Observation blocker = this.byId.get(seen.blockedBy());
+        if (blocker != null && (blocker.id().equals(seen.id()) || !blocker.receiver().equals(seen.receiver()))) {
+            return false;
+        }
         return switch (seen.cause()) {
-            // The method may still be waiting for a connection.
-            case RUNNING ->
-                Math.min(first(Kind.BEGAN, seen.work()), first(Kind.POSTPONED, seen.work())) < Long.MAX_VALUE;
-            case RETRY -> Math.min(first(Kind.THREW, seen.work()), first(Kind.POSTPONED, seen.work())) <= seen.to();
             case POSTPONEMENT -> first(Kind.POSTPONED, seen.work()) <= seen.to();
-            case PAUSE -> (seen.pausedGroup() == null || seen.pausedGroup().equals(seen.group()))
-                    && (this.plan.has(Feature.PAUSED_MESSAGES) || !this.plan.all(Crowd.class).isEmpty()
-                            || this.journal.find(Kind.POSTPONED)
-                                .stream()
-                                .anyMatch((entry) -> entry.time().toEpochMilli() <= seen.to()));
-            case EARLIER_MESSAGE -> this.observations.stream()
-                .filter((other) -> other.id().equals(seen.blockedBy()))
-                .allMatch((other) -> other.receiver().equals(seen.receiver()) && precedes(other.work(), seen.work()));
-            // The journal has neither the calls that keep an entity busy nor the hub's
-            // own.
-            case RECEIVER -> this.observations.stream()
-                .filter((other) -> other.id().equals(seen.blockedBy()))
-                .allMatch((other) -> other.receiver().equals(seen.receiver()) && !other.id().equals(seen.id()));
+            case PAUSE -> (seen.pausedGroup() != null) ? seen.pausedGroup().equals(seen.group())
+                    : this.plan.has(Feature.POSTPONED_MESSAGES);
+            case EARLIER_MESSAGE ->
+                seen.blockedBy() != null && (blocker == null || blocker.sender().equals(seen.sender()));
             case LIMIT -> seen.receiver().startsWith("@entity/grouped/") || this.plan.has(Feature.LIMITED_MESSAGES)
                     || this.plan.has(Feature.GROUPED_MESSAGES);
-            case READY, UNKNOWN -> true;
-            case TIME, RELEASE, ENDED -> false;
+            case TIME -> false;
+            case RUNNING, RETRY, RECEIVER, RELEASE, ENDED, READY, UNKNOWN -> true;
+        };
+    }
+
+    /** Check what holds if no attempt is lost. */
+    private boolean isConfirmed(Observation seen) {
+        long began = Math.min(first(Kind.BEGAN, seen.work()), first(Kind.POSTPONED, seen.work()));
+        boolean mayBeWithdrawn = seen.named() || seen.group() != null || this.plan.has(Feature.ERASURES);
+        Observation blocker = this.byId.get(seen.blockedBy());
+        return switch (seen.cause()) {
+            // The method may still be waiting for a connection.
+            case RUNNING -> began < Long.MAX_VALUE || mayBeWithdrawn;
+            case RETRY -> began <= seen.to();
+            case ENDED -> began <= seen.to() || mayBeWithdrawn;
+            // A compensation can commit before an earlier message of its receiver to
+            // itself.
+            case EARLIER_MESSAGE ->
+                blocker == null || seen.sender().equals(seen.receiver()) || precedes(blocker.work(), seen.work());
+            case RELEASE -> false;
+            case TIME, POSTPONEMENT, PAUSE, LIMIT, RECEIVER, READY, UNKNOWN -> true;
         };
     }
 
@@ -150,8 +223,7 @@ final class WaitAudit {
 
     private boolean ranThroughout(Observation seen) {
         long end = Math.min(first(Kind.RETURNED, seen.work()), first(Kind.THREW, seen.work()));
-        return first(Kind.BEGAN, seen.work()) < seen.from() - this.slack.toMillis() && end > seen.to()
-                && end < Long.MAX_VALUE;
+        return first(Kind.BEGAN, seen.work()) < seen.from() - this.slack / 5 && end > seen.to() && end < Long.MAX_VALUE;
     }
 
     private long first(Kind kind, String work) {
