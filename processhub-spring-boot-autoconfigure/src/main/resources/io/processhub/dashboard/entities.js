@@ -73,7 +73,7 @@ const loadMessages = async (hub, id, summary) => (await summary).messages
 
 const messagesCard = (context, { found, problem }) => card("entity-messages", "Waiting and failed messages", null,
   found.length > 0 ? messageRows(context, found) : empty(problem ?? "No messages were found."),
-  h("p", { class: "note" }, `Up to ${MAX_MESSAGES} messages are listed for each state. Only the hub's latest 10,000 failed messages are searched.`));
+  h("p", { class: "note" }, `Up to ${MAX_MESSAGES} messages are listed for each state.`));
 
 export const entity = {
   title: ({ id }) => id,
@@ -82,13 +82,13 @@ export const entity = {
 
   async load(hub, { type, id }, earlier, summary) {
     const key = `@entity/${type}/${id}`;
-    const [stored, messages, { moves = [] }, progress] = await Promise.all([
+    const [stored, messages, { moves = [], rangeMove }, progress] = await Promise.all([
       read(hub, "entity", { type, id }).then((found) => ({ found }), (error) => (error.status === 404 ? { missing: true } : Promise.reject(error))),
       loadMessages(hub, key, summary),
       read(hub, "moves", { id: key, limit: 1 }),
       loadProgress(hub, key),
     ]);
-    return { ...stored, messages, moves, progress };
+    return { ...stored, messages, moves: rangeMove ? [rangeMove] : moves, progress };
   },
 
   render: (context, { found, missing, messages, moves, progress } = {}) => [
@@ -99,6 +99,6 @@ export const entity = {
     found && details(found),
     missing && card("missing", "Not found", null, empty("This entity is neither stored nor active.")),
     messages && messagesCard(context, messages),
-    found && card("last-move", "Last move", null, moveList(context.summary, moves, "This member has no record of a move.")),
+    found && card("last-move", "Last move", null, moveList(context.summary, moves, "No move is on record.")),
   ],
 };

@@ -3,16 +3,21 @@ package io.processhub.internal.actuate;
 import java.time.Instant;
 import java.util.List;
 
+import io.processhub.ChildKey;
 import io.processhub.ProcessHubEvent.ChildMoved;
 import io.processhub.ProcessHubEvent.MoveReason;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.StringUtils;
 
 /**
  * The most recent moves that this member has observed since it started, newest first.
  *
  * @param migration the migration strategy, which applies to all moves except takeovers
+ * @param rangeMove the last move of the requested entity's range, as its holder reports
+ * it
  */
-public record MovePage(String migration, List<Move> moves) {
+public record MovePage(String migration, List<Move> moves, @Nullable Move rangeMove) {
 
     /**
      * One move of a child.
@@ -32,7 +37,16 @@ public record MovePage(String migration, List<Move> moves) {
 
     public static MovePage of(OperatedHub hub, RecentMoves moves, Query query) {
         return new MovePage(hub.config().strategies().getOrDefault("migration", ""),
-                moves.list((move) -> isOf(query, move), query.pageSize()));
+                moves.list((move) -> isOf(query, move), query.pageSize()),
+                (StringUtils.hasText(query.id()) && hub.hub().isAlive()) ? rangeMoveOf(hub, query.key()) : null);
+    }
+
+    private static @Nullable Move rangeMoveOf(OperatedHub hub, ChildKey key) {
+        return hub.hub()
+            .findArrival(key)
+            .map((move) -> new Move(key.value(), move.from().value(), move.to().value(),
+                    Instant.ofEpochMilli(move.at()), move.reason(), false, move.epoch(), null))
+            .orElse(null);
     }
 
     private static boolean isOf(Query query, ChildMoved move) {

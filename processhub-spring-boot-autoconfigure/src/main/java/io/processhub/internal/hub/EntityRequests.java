@@ -89,6 +89,11 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
             .join();
     }
 
+    Optional<EntityMessage.Arrival> findArrival(ChildKey key) {
+        return this.locator.isInRange(key) ? this.directory.findArrival(this.locator.rangeHolder(key), key)
+                : Optional.empty();
+    }
+
     /** Send a request whose result decides a change, and so must not be guessed. */
     private CompletableFuture<Optional<ChildRecord>> manage(EntityMessage.Action action, ChildKey entity) {
         return Objects.requireNonNull(manage(action, List.of(entity), EntityDirectory.CHANGE_TIMEOUT).get(entity))

@@ -41,6 +41,7 @@ import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Message.Operate.Operation;
@@ -501,6 +502,11 @@ public final class LocalHub implements Hub {
 
     public MessageDelivery messages() {
         return this.run.hosting().delivery();
+    }
+
+    /** Query the holder of an entity's range for its last move. This method blocks. */
+    public Optional<EntityMessage.Arrival> findArrival(ChildKey key) {
+        return this.run.hosting().entityRequests().findArrival(key);
     }
 
     /** Return the blocked calls and stalled starts that the members have reported. */

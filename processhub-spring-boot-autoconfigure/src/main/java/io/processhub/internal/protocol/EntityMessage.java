@@ -8,6 +8,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message about the entities within ranges. These messages bypass the coordinator, and
@@ -58,8 +59,26 @@ public sealed interface EntityMessage extends Message {
 
     }
 
-    /** The entities that a request has found. */
-    record EntityRecords(long request, List<ChildRecord> records) implements EntityMessage {
+    /**
+     * The entities that a request has found.
+     *
+     * @param arrival the last move of the entity's range, if the request has named one
+     * entity
+     */
+    record EntityRecords(long request, List<ChildRecord> records, @Nullable Arrival arrival) implements EntityMessage {
+
+        public EntityRecords(long request, List<ChildRecord> records) {
+            this(request, records, null);
+        }
+
+    }
+
+    /**
+     * How a range has come to its holder.
+     *
+     * @param at the time in milliseconds since 1970
+     */
+    record Arrival(MemberId from, MemberId to, long at, ProcessHubEvent.MoveReason reason, long epoch) {
     }
 
     /**

@@ -68,7 +68,7 @@ public final class EntityDirectory {
 
     private final AtomicLong numbers = new AtomicLong(ThreadLocalRandom.current().nextLong());
 
-    private final Map<Long, CompletableFuture<List<ChildRecord>>> pending = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<EntityMessage.EntityRecords>> pending = new ConcurrentHashMap<>();
 
     public EntityDirectory(RangeRules rules, LocalRanges ranges, ChildThreads threads, EntityEvents events,
             Cluster cluster) {
@@ -146,13 +146,35 @@ public final class EntityDirectory {
         if (member.equals(this.rules.self())) {
             return local.get().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
+        return exchange(member, remote, timeout).thenApply(EntityMessage.EntityRecords::records);
+    }
+
+    /**
+     * Return how an entity's range has come to its holder, unless that does not respond.
+     * This method blocks.
+     */
+    public Optional<EntityMessage.Arrival> findArrival(MemberId holder, ChildKey entity) {
+        if (holder.equals(this.rules.self())) {
+            return Optional.ofNullable(this.events.arrivalOf(entity));
+        }
+        return exchange(holder,
+                (node, number) -> new EntityMessage.ManageEntities(node, number, EntityMessage.Action.FIND,
+                        List.of(entity)),
+                LOOKUP_TIMEOUT)
+            .thenApply((response) -> Optional.ofNullable(response.arrival()))
+            .exceptionally((_) -> Optional.empty())
+            .join();
+    }
+
+    private CompletableFuture<EntityMessage.EntityRecords> exchange(MemberId member,
+            BiFunction<String, Long, Message> remote, Duration timeout) {
         String target = node(member);
         String replyTo = node(this.rules.self());
         if (target == null || replyTo == null) {
-            return CompletableFuture.completedFuture(List.of());
+            return CompletableFuture.completedFuture(new EntityMessage.EntityRecords(0, List.of()));
         }
         long number = this.numbers.incrementAndGet();
-        CompletableFuture<List<ChildRecord>> response = new CompletableFuture<>();
+        CompletableFuture<EntityMessage.EntityRecords> response = new CompletableFuture<>();
         this.pending.put(number, response);
         this.cluster.send(target, remote.apply(replyTo, number));
         return response.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
@@ -177,10 +199,11 @@ public final class EntityDirectory {
             case EntityMessage.ListEntities request -> THREADS.execute(() -> this.cluster.send(request.replyTo(),
                     new EntityMessage.EntityRecords(request.request(), list(request.filter()))));
             case EntityMessage.ManageEntities request ->
-                manage(request.action(), request.keys()).thenAccept((records) -> this.cluster.send(request.replyTo(),
-                        new EntityMessage.EntityRecords(request.request(), records)));
+                manage(request.action(), request.keys()).thenAccept((records) -> this.cluster
+                    .send(request.replyTo(), new EntityMessage.EntityRecords(request.request(), records,
+                            (request.keys().size() == 1) ? this.events.arrivalOf(request.keys().getFirst()) : null)));
             case EntityMessage.EntityRecords response -> Optional.ofNullable(this.pending.get(response.request()))
-                .ifPresent((waiting) -> waiting.complete(response.records()));
+                .ifPresent((waiting) -> waiting.complete(response));
         }
     }
 

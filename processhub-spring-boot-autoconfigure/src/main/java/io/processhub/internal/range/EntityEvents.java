@@ -23,6 +23,8 @@ import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the events about entities within ranges, and sends them to the members that
@@ -38,6 +40,9 @@ public final class EntityEvents {
 
     /** How ranges have come to this member, until their remembered entities are known. */
     private final Map<ChildKey, ProcessHubEvent.ChildMoved> moves = new ConcurrentHashMap<>();
+
+    /** The last move of each range that has come to this member. */
+    private final Map<ChildKey, EntityMessage.Arrival> arrivals = new ConcurrentHashMap<>();
 
     private final Map<ChildKey, Long> takeovers = new ConcurrentHashMap<>();
 
@@ -167,8 +172,7 @@ public final class EntityEvents {
      */
     void translate(ProcessHubEvent event, Function<ChildKey, Set<ChildKey>> continuing) {
         switch (event) {
-            case ProcessHubEvent.ChildMoved move when EntityRanges.isRange(move.key()) ->
-                this.moves.compute(move.key(), (_, _) -> move.to().equals(this.self) ? move : null);
+            case ProcessHubEvent.ChildMoved move when EntityRanges.isRange(move.key()) -> rangeMoved(move);
             case ProcessHubEvent.ChildTakenOver taken when EntityRanges.isRange(taken.key()) ->
                 this.takeovers.put(taken.key(), taken.epoch());
             case ProcessHubEvent.ChildrenMigrated moved ->
@@ -187,6 +191,22 @@ public final class EntityEvents {
             case ProcessHubEvent.HandoverDelivered delivered -> publishUnlessRange(delivered.key(), event);
             default -> this.listener.accept(event);
         }
+    }
+
+    private void rangeMoved(ProcessHubEvent.ChildMoved move) {
+        if (move.to().equals(this.self)) {
+            this.moves.put(move.key(), move);
+            this.arrivals.put(move.key(), new EntityMessage.Arrival(move.from(), move.to(), Time.now().toEpochMilli(),
+                    move.reason(), move.epoch()));
+        }
+        else {
+            this.moves.remove(move.key());
+            this.arrivals.remove(move.key());
+        }
+    }
+
+    EntityMessage.@Nullable Arrival arrivalOf(ChildKey entity) {
+        return this.arrivals.get(EntityRanges.of(entity));
     }
 
     private void publish(List<ChildKey> keys, Function<ChildKey, Set<ChildKey>> entities,
