@@ -31,6 +31,7 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.HubMessage;
 import io.processhub.HubProcess;
+import io.processhub.MessageIncidentEvent;
 import io.processhub.ProcessHubOperations;
 import io.processhub.Role;
 import io.processhub.internal.json.ValueJson;
@@ -596,6 +597,15 @@ public final class ChildTestKit implements AutoCloseable {
                     && priority == MessageEncoder.priorityOf(message))
             .map(SentMessage::of)
             .toList();
+    }
+
+    /**
+     * Return the events that a hub would have published about the messages that the child
+     * has sent. The kit has neither timeouts nor an operator who discards messages.
+     * @return the events, oldest first
+     */
+    public List<MessageIncidentEvent> messageIncidents() {
+        return this.messages.incidents();
     }
 
     /**

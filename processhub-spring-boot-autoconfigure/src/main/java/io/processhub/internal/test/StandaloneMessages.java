@@ -16,12 +16,14 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.HubMessage;
+import io.processhub.MessageIncidentEvent;
 import io.processhub.MessagePause;
 import io.processhub.MessagePostponedException;
 import io.processhub.MessageSelector;
@@ -61,6 +63,8 @@ public final class StandaloneMessages implements MessageOutbox {
 
     /** The attempts that have not consumed their messages, by slot. */
     private final Map<String, Cancellation> running = new ConcurrentHashMap<>();
+
+    private final List<MessageIncidentEvent> incidents = new CopyOnWriteArrayList<>();
 
     private final InstantSource clock;
 
@@ -245,15 +249,30 @@ public final class StandaloneMessages implements MessageOutbox {
     public record Due(StoredMessage message, String type, Instant time) {
     }
 
+    public List<MessageIncidentEvent> incidents() {
+        return List.copyOf(this.incidents);
+    }
+
+    private void report(MessageIncidentEvent.Kind kind, StoredMessage message, int attempts, String cause) {
+        this.incidents.add(new MessageIncidentEvent(kind, message.id(), message.receiver(), message.call().method(),
+                attempts, cause));
+    }
+
     /** Make one attempt to deliver a message, and wait for it. */
     public void deliver(Due due, StandaloneChildRunner receiver) {
         StoredMessage message = due.message();
-        MessageAttempt.Outcome outcome = receiver
-            .deliver(message, this, (attempt) -> this.running.put(message.slot(), attempt))
-            .join();
+        AtomicReference<@Nullable Cancellation> started = new AtomicReference<>();
+        MessageAttempt.Outcome outcome = receiver.deliver(message, this, (attempt) -> {
+            started.set(attempt);
+            this.running.put(message.slot(), attempt);
+        }).join();
         Cancellation cancellation = this.running.remove(message.slot());
         int failures = this.retries.getOrDefault(message.id(), new Retry(0, 0)).failures() + 1;
         MessagePostponedException postponed = outcome.postponement();
+        if (Optional.ofNullable(started.get()).filter(Cancellation::isCanceled).isPresent()) {
+            report(MessageIncidentEvent.Kind.CANCELED, message, failures,
+                    "the message was canceled or replaced while it was running");
+        }
         if (outcome.verdict() == MessageAttempt.Verdict.DONE || (cancellation != null && cancellation.isCanceled())) {
             // The receiver reports its commit to its own messages if it has sent any.
             committed(List.of(new MessageChange.Consume(message)));
@@ -267,6 +286,8 @@ public final class StandaloneMessages implements MessageOutbox {
         else if (outcome.verdict() == MessageAttempt.Verdict.REFUSED
                 || failures == MessageSettings.DEFAULT.maxAttempts()) {
             committed(DeliveryRules.bury(message, outcome.cause(), this.clock.millis()));
+            report((message.compensation() != null) ? MessageIncidentEvent.Kind.COMPENSATED
+                    : MessageIncidentEvent.Kind.DEAD_LETTER, message, failures, outcome.cause());
         }
         else {
             this.retries.put(message.id(),

@@ -9,6 +9,7 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
+import io.processhub.MessageIncidentEvent;
 import io.processhub.support.H2Databases;
 import io.processhub.test.ChildTestKit;
 import io.processhub.test.SentMessage;
@@ -66,6 +67,8 @@ class ShopTest {
             assertThat(wallet.savedState()).contains(new Balance(5));
             assertThat(full.savedState()).contains(new Balance(1_000_000));
             assertThat(wallet.messages()).singleElement().matches(SentMessage::deadLetter);
+            assertThat(wallet.messageIncidents()).extracting(MessageIncidentEvent::kind)
+                .containsExactly(MessageIncidentEvent.Kind.COMPENSATED);
         }
     }
 
