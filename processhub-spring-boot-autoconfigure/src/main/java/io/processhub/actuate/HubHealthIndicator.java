@@ -113,8 +113,8 @@ public final class HubHealthIndicator implements HealthIndicator {
         Optional.ofNullable(vitals.undefinedTypes()).ifPresent((problem) -> details.put("undefinedTypes", problem));
         Optional.ofNullable(hub.memory().problem()).ifPresent((problem) -> details.put("memory", problem));
         hub.messages().snapshotProblem().ifPresent((problem) -> details.put("snapshot", problem));
-        MessageBacklog messages = MessageBacklog.of(vitals.messages());
-        if (messages.late() || messages.dead() > 0) {
+        MessageBacklog messages = MessageBacklog.of(vitals.messages(), hub.messages().stalls());
+        if (messages.deservesMention()) {
             details.put("messages", messages);
         }
         List<String> noProgress = hub.noProgress();

@@ -135,12 +135,24 @@ public record DurableTables(String prefix) {
         createForEntities(database);
         Dialect dialect = SchemaCheck.dialectOf(database);
         String lastColumn = "(select written_at from " + entityTable() + ") migrated";
-        DatabasePopulator exclusive = dialect.exclusively(populator(dialect, "transaction"));
-        if (exclusive != null && isMissingFrom(database, List.of(lastColumn))) {
+        String messages = this.prefix + "MESSAGE";
+        if (dialect.exclusively(populator(dialect, "failure")) != null) {
+            // A table that is created with all its columns needs no exclusive access.
+            create(database, "failure", List.of(messages));
+        }
+        migrate(database, "transaction", List.of(lastColumn, this.prefix + "KEY", messages));
+        migrate(database, "failure", List.of("(select last_attempt from " + messages + ") migrated"));
+    }
+
+    /** Run a script unless its results exist, the first of which is a new column. */
+    private void migrate(DataSource database, String part, List<String> results) {
+        Dialect dialect = SchemaCheck.dialectOf(database);
+        DatabasePopulator exclusive = dialect.exclusively(populator(dialect, part));
+        if (exclusive != null && isMissingFrom(database, results.subList(0, 1))) {
             DatabasePopulatorUtils.execute(exclusive, database);
         }
         else {
-            create(database, "transaction", List.of(lastColumn, this.prefix + "MESSAGE"));
+            create(database, part, results);
         }
     }
 

@@ -12,8 +12,9 @@
  * which the application fails to start. {@code entity-*.sql} creates
  * {@code PROCESSHUB_ENTITY}, which durable entity types require. The optional
  * {@code transaction-*.sql} creates {@code PROCESSHUB_KEY}, {@code PROCESSHUB_MESSAGE}
- * and two more columns in {@code PROCESSHUB_ENTITY}. {@code arbiter-*.sql} creates the
- * table that the {@code database} strategy requires. {@code member-*.sql} creates
+ * and two more columns in {@code PROCESSHUB_ENTITY}. The optional {@code failure-*.sql}
+ * adds a column and an index for failed messages. {@code arbiter-*.sql} creates the table
+ * that the {@code database} strategy requires. {@code member-*.sql} creates
  * {@code PROCESSHUB_MEMBER}, which discovery and generated keys require.
  * <p>
  * The Flyway callback in {@code io/processhub/flyway/<vendor>} runs the same statements

@@ -25,6 +25,7 @@ const CAUSES = {
   RELEASE: "Waits for a release that supports it",
   RUNNING: "Running",
   READY: "Ready to start",
+  UNKNOWN: "Its member has not reported",
 };
 
 const STATES = { PENDING: "Pending", DEAD: "Dead letter", COMPENSATED: "Compensated" };
@@ -73,6 +74,11 @@ const pauses = (context, found) => card("pauses", "Pauses", h("span", { class: "
     actions(context, (pause) => resumeMessages(context, pause)),
   ], found.pauses.slice(0, PAGE_SIZE), (pause) => JSON.stringify([selection(pause), pause.by, pause.since])));
 
+const causes = (waiting = {}) => Object.keys(waiting).length > 0 && card("causes", "Why the oldest due messages wait", null, table([
+  ["Cause", ([cause]) => CAUSES[cause], "lead wide"],
+  ["Messages", ([, found]) => number(found.count)],
+], Object.entries(waiting), ([cause]) => cause));
+
 /** List the largest backlogs, followed by the oldest of the others. */
 function groups(context, { count: total, largest = [], oldest = [] }) {
   const found = [...largest, ...oldest.filter(({ group }) => !largest.some((row) => row.group === group))];
@@ -111,6 +117,7 @@ export const messages = {
       h("div", { class: "title" }, heading("Messages"), h("div", { class: "buttons" }, bulkActions(context, page))),
       paused?.count > 0 && pauses(context, paused),
       context.summary.messageLimits?.length > 0 && limits(context, context.summary.messageLimits),
+      causes(context.summary.messages?.waiting),
       backlogs && groups(context, backlogs),
       h("section", { key: "messages", id: "messages", class: "card", "aria-label": "Messages" },
         !context.summary.messages ? empty("Messages need a database. See processhub.durability.store.") : [

@@ -2,6 +2,7 @@ package io.processhub.browser;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -74,6 +75,9 @@ class DashboardRepairTest {
             page.open(shop.url(Shop.PAGE + "#/child?id=@entity/wallet/ada"));
             page.awaitText(".title .pill", "Passivated");
             page.activate("Show entity");
+            hub.send(HubMessage.toEntity(Wallet.class, "ada", Wallet::balance).after(Duration.ofDays(1)));
+            page.awaitText("#entity-messages", "Not due yet");
+            page.awaitText("#entity-messages", "Next attempt");
             page.activate("Edit state of ada");
             hub.entity(Wallet.class, "ada").deposit(1, "meanwhile");
             page.awaitText("#stored-state", "meanwhile");
@@ -117,6 +121,8 @@ class DashboardRepairTest {
         page.awaitCount("#groups tbody tr", 2);
         page.activate(HTML);
         page.awaitCount("#messages tbody tr", 2);
+        page.awaitText("#messages", "Messages of limit wallet, by operator anonymous");
+        page.awaitText("#causes", "Paused");
         inspect(page, "paused-messages");
         confirm(page, "Discard all pending messages of group " + HTML);
         page.awaitText("#toast", "Discarded 2 messages");
@@ -137,6 +143,9 @@ class DashboardRepairTest {
         page.awaitText("#unreadable", "[remark]");
         assertThat(page.text("h1")).isEqualTo(HTML);
         page.awaitText("#last-error", "[remark]");
+        page.awaitCount("#entity-messages tbody tr", 2);
+        page.awaitText("#entity-messages", "Dead letter");
+        page.awaitText("#last-move", "No move is on record.");
         inspect(page, "unreadable");
         page.activate("Edit state of " + HTML);
         rename(page, "remark", "nose");

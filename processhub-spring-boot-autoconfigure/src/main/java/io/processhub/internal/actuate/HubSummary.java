@@ -84,7 +84,8 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
                 operated.config().strategies(), operated.config().expectedFailover(), hub.areMovesPaused(),
                 census.total(), census.states(), census.examples(), rows, census.types(), census.dots(),
                 MoveBatch.of(moves.list((_) -> true, RecentMoves.MAX_MOVES)), warnings, operated.entityTypes(),
-                (hub.messages().database() != null) ? MessageBacklog.of(hub.vitals().messages()) : null,
+                (hub.messages().database() != null)
+                        ? MessageBacklog.of(hub.vitals().messages(), hub.messages().stalls()) : null,
                 hub.messages().limits().status());
     }
 

@@ -1,5 +1,9 @@
 package io.processhub.internal.actuate;
 
+import java.util.Map;
+
+import io.processhub.internal.message.MessageStalls;
+import io.processhub.internal.message.MessageWait;
 import io.processhub.internal.store.MessageStore;
 
 /**
@@ -8,15 +12,22 @@ import io.processhub.internal.store.MessageStore;
  * @param oldestSeconds how long the oldest due message has waited
  * @param late whether a message has been overdue for long enough to need attention
  * @param overdueSeconds how long a message could have started and has not
+ * @param waiting the causes of the oldest due messages
  */
-public record MessageBacklog(int due, long oldestSeconds, boolean late, int dead, long overdueSeconds) {
+public record MessageBacklog(int due, long oldestSeconds, boolean late, int dead, long overdueSeconds,
+        Map<MessageWait.Cause, MessageStalls.Waiting> waiting) {
 
     private static final long LATE_SECONDS = 60;
 
-    public static MessageBacklog of(MessageStore.Backlog backlog) {
+    public static MessageBacklog of(MessageStore.Backlog backlog, MessageStalls stalls) {
         long overdue = backlog.overdue().toSeconds();
         return new MessageBacklog(backlog.due(), backlog.age().toSeconds(), overdue > LATE_SECONDS, backlog.dead(),
-                overdue);
+                overdue, stalls.waiting());
+    }
+
+    /** Return whether there are dead letters or long waits, with or without a cause. */
+    public boolean deservesMention() {
+        return this.late || this.dead > 0 || this.oldestSeconds > LATE_SECONDS;
     }
 
 }

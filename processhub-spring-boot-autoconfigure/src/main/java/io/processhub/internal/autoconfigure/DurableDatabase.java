@@ -135,7 +135,7 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
                 PropertyValidation.under(PREFIX, () -> properties.toTransactions(clock)));
         try (StartupWait _ = StartupWait.begin("for the database of " + PREFIX)) {
             if (shouldCreateSchema(properties, this.source)) {
-                this.tables.createForTransactions(this.source);
+                createForTransactions(store);
             }
             if (!store.checkInstalled()) {
                 log.info("Each child retains at most 1,000 idempotency keys, and messages are unavailable, because {}.",
@@ -149,6 +149,20 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
         }
         TestRows.cleanUpEntities(this, beans);
         return new StateRows(store.states(), store, monitor, clock);
+    }
+
+    private void createForTransactions(JdbcTransactionalStore store) {
+        try {
+            this.tables.createForTransactions(this.source);
+        }
+        catch (DataAccessException ex) {
+            if (!store.checkInstalled()) {
+                throw ex;
+            }
+            log.warn(
+                    "Failed to upgrade the table of messages; the hub uses it unchanged. Run failure-*.sql from io/processhub/durability in the ProcessHub jar: {}",
+                    FailureText.withRoot(ex));
+        }
     }
 
     ChildTable childTable(Set<ChildKey> retainedKeys, WriteMonitor monitor) {

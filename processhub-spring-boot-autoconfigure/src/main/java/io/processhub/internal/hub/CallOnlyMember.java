@@ -8,6 +8,7 @@ import io.processhub.MemberId;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.ErasureMessage;
+import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.runtime.Cluster;
@@ -41,6 +42,7 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hos
         switch (message) {
             case ErasureMessage erasure -> this.erasures.receive(erasure);
             case EntityMessage entities -> this.hosting.entityRequests().directory().receive(entities);
+            case LimitMessage.Activity activity -> this.hosting.delivery().receive(activity);
             case CallMessage call -> this.calling.calls().receive(call);
             case Message.Watching watching -> this.calling.notifications().receive(watching);
             case Message.RegistryBuckets buckets -> this.workers.receive(buckets);

@@ -157,6 +157,11 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
     }
 
     @Override
+    public List<Member> membersWithSelf() {
+        return this.member.view().membersWithSelf();
+    }
+
+    @Override
     public boolean knowsAllNodes() {
         return this.member.view().knowsAllNodes();
     }

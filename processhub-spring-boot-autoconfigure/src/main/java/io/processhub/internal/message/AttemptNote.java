@@ -10,15 +10,13 @@ import org.jspecify.annotations.Nullable;
  * What the hub itself knows about a message's last attempt. The error text cannot tell
  * that, because the application writes a part of it.
  * <p>
- * The note is an entry of the stored context. It has a hash of the error text, so that it
- * expires when an earlier version records another attempt.
+ * The stored note begins with the number of attempts and the time of the next one, so
+ * that it expires when an earlier version records another attempt.
  *
  * @param cause what the message waits for until its next attempt
  * @param text contains none of the application's values
  */
 public record AttemptNote(Cause cause, String text) {
-
-    private static final String ENTRY = "message-attempt";
 
     static AttemptNote of(Outcome outcome) {
         AttemptNote general = switch (outcome.verdict()) {
@@ -36,13 +34,12 @@ public record AttemptNote(Cause cause, String text) {
 
     /** Return the note about a message's current error, if it has one. */
     public static @Nullable AttemptNote find(StoredMessage message) {
-        String error = message.error();
-        String entry = MessageEncoder.option(message, ENTRY);
-        if (error == null || entry == null) {
+        String entry = message.note();
+        if (entry == null) {
             return null;
         }
         for (Cause cause : Cause.values()) {
-            String prefix = prefixOf(cause, error);
+            String prefix = prefixOf(cause, message.attempts(), message.retryAt());
             if (entry.startsWith(prefix)) {
                 return new AttemptNote(cause, entry.substring(prefix.length()));
             }
@@ -50,14 +47,13 @@ public record AttemptNote(Cause cause, String text) {
         return null;
     }
 
-    /** Return a message with this note, which is stored together with an error text. */
-    StoredMessage addTo(StoredMessage message, String error) {
-        return MessageEncoder.withOption(message, ENTRY, prefixOf(this.cause, error) + this.text);
+    /** Return the text to store in a row that has the given values. */
+    String encode(int attempts, long retryAt) {
+        return prefixOf(this.cause, attempts, retryAt) + this.text;
     }
 
-    /** The store replaces the NUL character. */
-    private static String prefixOf(Cause cause, String error) {
-        return cause + " " + error.replace('\0', ' ').hashCode() + " ";
+    private static String prefixOf(Cause cause, int attempts, long retryAt) {
+        return attempts + " " + retryAt + " " + cause + " ";
     }
 
 }

@@ -97,9 +97,10 @@ public final class DeliveryRules {
     public static List<MessageChange> bury(StoredMessage message, String cause, long now) {
         StoredMessage compensation = MessageEncoder.compensationOf(message, cause, now);
         List<MessageChange> changes = new ArrayList<>(List.of(new MessageChange.Consume(message),
-                new MessageChange.Send(message.as(
-                        (compensation != null) ? StoredMessage.Status.COMPENSATED : StoredMessage.Status.DEAD,
-                        message.attempts() + 1, cause))));
+                new MessageChange.Send(message
+                    .as((compensation != null) ? StoredMessage.Status.COMPENSATED : StoredMessage.Status.DEAD,
+                            message.attempts() + 1, cause)
+                    .withNote(message.note()))));
         if (compensation != null) {
             changes.add(new MessageChange.Send(compensation));
         }

@@ -38,22 +38,25 @@ final class LimitedAttempts implements TurnExecutor {
 
     private final MessageAttempts attempts;
 
+    private final ReceiverActivity activity;
+
     private final MessageLimits limits;
 
     private final ReceiverQueue queue;
 
-    LimitedAttempts(Receivers receivers, Inboxes inboxes, MessageAttempts attempts, MessageLimits limits,
-            ReceiverQueue queue) {
+    LimitedAttempts(Receivers receivers, Inboxes inboxes, MessageAttempts attempts, ReceiverActivity activity,
+            MessageLimits limits, ReceiverQueue queue) {
         this.receivers = receivers;
         this.inboxes = inboxes;
         this.attempts = attempts;
+        this.activity = activity;
         this.limits = limits;
         this.queue = queue;
     }
 
     @Override
     public TurnState execute(ChildKey receiver, Lane lane, TurnPermits permits) {
-        if (!this.attempts.beginTurn(receiver)) {
+        if (!this.activity.beginTurn(receiver)) {
             return TurnState.LATER;
         }
         try {
@@ -64,7 +67,7 @@ final class LimitedAttempts implements TurnExecutor {
             return TurnState.LATER;
         }
         finally {
-            this.attempts.endTurn(receiver);
+            this.activity.endTurn(receiver);
         }
     }
 
@@ -93,6 +96,7 @@ final class LimitedAttempts implements TurnExecutor {
         if (!permits.acquire(limit, group)) {
             return TurnState.LATER;
         }
+        this.activity.admit(message);
         ChildMailbox mailbox = this.receivers.open(receiver);
         if (mailbox == null && !this.receivers.isLocal(receiver)) {
             // Without ranges, the entity may have been activated on another member.

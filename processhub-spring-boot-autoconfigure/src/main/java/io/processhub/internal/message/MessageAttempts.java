@@ -77,11 +77,7 @@ final class MessageAttempts {
 
     private final Map<Event, LongAdder> counts = new ConcurrentHashMap<>();
 
-    /**
-     * The receivers that have a turn. While a deployment adds or removes a limit, an
-     * ordinary and a limited turn could otherwise execute the same message.
-     */
-    private final Set<ChildKey> executing = ConcurrentHashMap.newKeySet();
+    private final ReceiverThrottle givenUp = new ReceiverThrottle();
 
     MessageAttempts(MessageCommits commits, MessageSettings settings, ValueJson json, Inboxes inboxes,
             MessageStalls stalls, ReceiverActivity activity, MessageIncidents incidents) {
@@ -92,15 +88,6 @@ final class MessageAttempts {
         this.settings = settings;
         this.json = json;
         this.inboxes = inboxes;
-    }
-
-    /** Begin a receiver's turn, and return {@code false} if it has one already. */
-    boolean beginTurn(ChildKey receiver) {
-        return this.executing.add(receiver);
-    }
-
-    void endTurn(ChildKey receiver) {
-        this.executing.remove(receiver);
     }
 
     LongAdder count(Event event) {
@@ -120,7 +107,7 @@ final class MessageAttempts {
      * The delay grows with the wait, so that a large backlog causes few writes.
      */
     boolean awaitType(ChildKey receiver) {
-        this.stalls.progressed(receiver);
+        this.activity.advanced(receiver);
         String cause = "no member defines the type '" + this.inboxes.typeOf(receiver) + "'";
         Outcome outcome = new Outcome(Verdict.UNSUPPORTED, cause, null, new FailureSummary(cause, false));
         List<StoredMessage> page = this.inboxes.read(receiver, Inboxes.SMALL_PAGE);
@@ -146,7 +133,6 @@ final class MessageAttempts {
 
     Attempted execute(ChildMailbox mailbox, StoredMessage message, long readAt, Turn turn) {
         QueuedMessage queued = new QueuedMessage(mailbox, message, turn, readAt);
-        this.activity.entered(message, ReceiverActivity.Stage.QUEUED);
         try {
             return mailbox.offer(List.of(queued.attempt)) ? queued.await()
                     : new Attempted(message, new Outcome(Verdict.INTERRUPTED, ""));
@@ -183,7 +169,7 @@ final class MessageAttempts {
     }
 
     private boolean store(StoredMessage message, Outcome outcome) {
-        this.stalls.progressed(message.receiver());
+        this.activity.advanced(message.receiver());
         int attempts = message.attempts() + 1;
         if (outcome.verdict() == Verdict.DONE) {
             count(Event.DELIVERED).increment();
@@ -218,30 +204,30 @@ final class MessageAttempts {
     }
 
     private void giveUp(StoredMessage message, Outcome outcome) {
-        AttemptNote note = AttemptNote.of(outcome);
+        int attempts = message.attempts() + 1;
+        String note = AttemptNote.of(outcome).encode(attempts, 0);
         if (outcome.verdict() == Verdict.ABANDONED) {
             reportGivingUp(message, outcome.cause(), false);
             // The receiver's own transaction has stored the dead letter.
-            StoredMessage dead = this.inboxes.store().find(message.id());
-            if (dead != null && dead.error() != null) {
-                this.inboxes.store().updateContext(note.addTo(dead, dead.error()));
-            }
+            this.inboxes.store().updateNote(message.as(StoredMessage.Status.DEAD, attempts, null).withNote(note));
         }
-        else if (isWanted(message) && this.commits
-            .commit(DeliveryRules.bury(note.addTo(message, outcome.cause()), outcome.cause(), now()))) {
+        else if (isWanted(message)
+                && this.commits.commit(DeliveryRules.bury(message.withNote(note), outcome.cause(), now()))) {
             reportGivingUp(message, outcome.cause(), message.compensation() != null);
         }
     }
 
     private void reportGivingUp(StoredMessage message, String cause, boolean compensated) {
         count(compensated ? Event.COMPENSATED : Event.DEAD).increment();
-        if (compensated) {
-            warn("The hub has given up a message to child {}, and has sent its onFailure message: {}",
-                    "received messages that have been compensated", message.receiver(), cause);
+        String format = compensated
+                ? "The hub has given up a message to child {}, and has sent its onFailure message: {}"
+                : "A message to child {} has become a dead letter. Retry or discard it in the dashboard or at the processhub endpoint: {}";
+        if (this.givenUp.admit(message.receiver())) {
+            log.warn(format, message.receiver(), cause);
         }
         else {
-            warn("A message to child {} has become a dead letter. Retry or discard it in the dashboard or at the processhub endpoint: {}",
-                    "received messages that have become dead letters", message.receiver(), cause);
+            warn(format, "received messages that have " + (compensated ? "been compensated" : "become dead letters"),
+                    message.receiver(), cause);
         }
         log.debug("Gave up message {} to child {}: {}", message.id(), message.receiver(), cause);
         this.incidents.attemptEnded(
@@ -254,7 +240,8 @@ final class MessageAttempts {
         return this.retryWrites.run(() -> {
             long time = now() + delay.toMillis();
             this.inboxes.store()
-                .retryAt(AttemptNote.of(outcome).addTo(message, outcome.cause()), time, attempts, outcome.cause());
+                .retryAt(message.withNote(AttemptNote.of(outcome).encode(attempts, time)), time, attempts,
+                        outcome.cause());
             this.commits.rescheduled(message, time);
             return false;
         });
@@ -306,10 +293,11 @@ final class MessageAttempts {
 
         /** Called on the receiver's thread, after the commits of earlier calls. */
         private boolean begin() {
-            MessageAttempts.this.activity.entered(this.message, ReceiverActivity.Stage.PREPARING);
+            MessageAttempts.this.activity.preparing(this.message.receiver());
             try {
                 if (!this.turn.arrived() || MessageAttempts.this.inboxes.isPaused(this.message)
                         || !MessageAttempts.this.inboxes.erasures().tryBegin(this.message)) {
+                    MessageAttempts.this.activity.endAdmission(this.message.receiver());
                     return false;
                 }
                 MessageAttempts.this.commits.cancellations().track(this.attempt);
@@ -317,7 +305,7 @@ final class MessageAttempts {
                         : !this.message.isNamed() && now() - this.readAt < MAX_UNCHECKED.toMillis()
                                 || isWanted(this.message);
                 if (this.begun) {
-                    MessageAttempts.this.activity.entered(this.message, ReceiverActivity.Stage.RUNNING);
+                    MessageAttempts.this.activity.started(this.message);
                     this.turn.started();
                 }
                 else {

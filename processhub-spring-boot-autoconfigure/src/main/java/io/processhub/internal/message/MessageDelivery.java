@@ -115,8 +115,8 @@ public final class MessageDelivery {
         this.attempts = new MessageAttempts(this.commits, settings.messages(), json, this.inboxes, this.stalls,
                 this.activity, incidents);
         this.limitedTurns = new LimitedTurns(this.limits,
-                new LimitedAttempts(receivers, this.inboxes, this.attempts, this.limits, this.queue), members,
-                this.inboxes, permits);
+                new LimitedAttempts(receivers, this.inboxes, this.attempts, this.activity, this.limits, this.queue),
+                members, this.inboxes, permits);
         this.groups = new GroupBacklogs(this.limits.census(), this.inboxes);
         int limit = settings.messages().maxBacklog();
         this.backlogLimit = new BacklogLimit(limit,
@@ -188,13 +188,14 @@ public final class MessageDelivery {
     }
 
     public List<Job> jobs() {
-        return List.of(this.limitedTurns.job(), this.commits.job(), cancellations().job(), this.activity.job());
+        return List.of(this.limitedTurns.job(), this.commits.job(), cancellations().job());
     }
 
     /** Handle a message from another member, or from this one, without blocking. */
     public void receive(LimitMessage message) {
         switch (message) {
             case LimitMessage.Activity reported -> this.activity.receive(reported);
+            case LimitMessage.Inquiry inquiry -> this.activity.receive(inquiry);
             case LimitMessage.Hints hints -> this.limits.receive(hints);
             case LimitMessage.TurnOffer offer -> this.limitedTurns.receive(offer);
             case LimitMessage.TurnReport report -> this.limits.receive(report);
@@ -263,7 +264,7 @@ public final class MessageDelivery {
      */
     private boolean takeTurn(ChildKey receiver, BooleanSupplier mayContinue) {
         boolean limited = this.limits.of(typeOf(receiver)) != null;
-        if (!limited && !this.attempts.beginTurn(receiver)) {
+        if (!limited && !this.activity.beginTurn(receiver)) {
             this.commits.remind(receiver, now());
             return false;
         }
@@ -298,7 +299,7 @@ public final class MessageDelivery {
         }
         finally {
             if (!limited) {
-                this.attempts.endTurn(receiver);
+                this.activity.endTurn(receiver);
             }
         }
     }

@@ -156,13 +156,7 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
         return (name != null) ? HubMessage.Priority.valueOf(name) : HubMessage.Priority.NORMAL;
     }
 
-    static StoredMessage withOption(StoredMessage message, String name, String value) {
-        Map<String, String> context = contextOf(message);
-        context.put(name, value);
-        return message.withContext(ValueJson.PLAIN.write(context, CONTEXT));
-    }
-
-    static @Nullable String option(StoredMessage message, String name) {
+    private static @Nullable String option(StoredMessage message, String name) {
         return message.context().contains(name) ? contextOf(message).get(name) : null;
     }
 

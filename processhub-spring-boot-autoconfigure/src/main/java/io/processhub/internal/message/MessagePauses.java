@@ -139,11 +139,6 @@ public final class MessagePauses {
         return new PauseSet.Stored(row.id(), (PauseSet.Content) content, row.since(), row.until());
     }
 
-    /** Return whether the last read has a pause of a flow, without blocking. */
-    boolean isKnownToHold(Flow flow) {
-        return holds(known(), flow.type(), flow.lane().groupKey());
-    }
-
     boolean holds(Flow flow) {
         return holds(current(), flow.type(), flow.lane().groupKey());
     }

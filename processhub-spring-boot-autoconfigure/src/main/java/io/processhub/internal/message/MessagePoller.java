@@ -108,6 +108,7 @@ public final class MessagePoller implements DueWork.Source {
         if (check) {
             this.backlog = database.messages().backlog(this.delivery.now());
             this.unpolled = Duration.ZERO;
+            this.delivery.stalls().measured(this.backlog.age());
         }
     }
 
@@ -225,7 +226,7 @@ public final class MessagePoller implements DueWork.Source {
         ClusterLimits limits = this.delivery.limits().current();
         Map<String, List<Due>> limited = new HashMap<>();
         Set<ChildKey> others = new LinkedHashSet<>();
-        this.delivery.stalls().found(page, now, this.responsible);
+
         Supplier<Predicate<Flow>> held = SingletonSupplier.of(this.delivery.pauses()::check)::obtain;
         for (Due message : page) {
             Flow flow = new Flow(this.delivery.typeOf(message.receiver()), message.lane());

@@ -1,46 +1,65 @@
 package io.processhub.internal.message;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.message.MessageWait.Cause;
-import io.processhub.internal.message.limit.Flow;
 import io.processhub.internal.runtime.RecentFailure;
 import io.processhub.internal.runtime.Stall;
-import io.processhub.internal.store.MessageStore.Due;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.MessageStore.Outline;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long messages are overdue, and reports the types whose overdue messages
- * make no progress on this member.
+ * Surveys what the hub's due messages are waiting for. It counts the causes, measures how
+ * long messages are overdue, and reports the types whose overdue messages make no
+ * progress on this member.
  * <p>
- * For each type, it follows a few receivers that polling has found, on this member and on
- * others. One is overdue for as long as the same message is first in its inbox and
- * {@linkplain MessageWait.Cause#READY ready}. The cost is thus independent of the
- * backlog, and an earlier wait that had a cause does not count. Thread-safe.
+ * Each check reads the oldest due messages. In a larger backlog, it also reads the latest
+ * ones, and the next page of a cycle through all others. Some of the overdue messages of
+ * each type are then followed until they start or have a cause, so an earlier wait that
+ * had a cause does not count.
+ * <p>
+ * One thread checks at a time, and any may read the results without blocking.
  */
 public final class MessageStalls {
 
-    /** A receiver that continues within this time causes no query. */
+    /** Messages that start within this time cause no query. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
-    private static final int SAMPLE_SIZE = 4;
+    private static final int PAGE = 2000;
 
-    private static final int CANDIDATES_PER_PAGE = 16;
+    private static final int LATEST = 100;
 
-    private final Map<Sample, Map<ChildKey, Followed>> samples = new ConcurrentHashMap<>();
+    private static final int CONFIRMED_AT_ONCE = 50;
+
+    /** After this time, a check reads no further inboxes for one page. */
+    private static final Duration MAX_CONFIRMATION = Duration.ofMillis(250);
+
+    /**
+     * Leaves room for the other pages, because the oldest messages usually start soon.
+     */
+    private static final int FOLLOWED_PER_PAGE = 4;
+
+    private static final int MAX_FOLLOWED = 20;
+
+    private final Map<String, Followed> followed = new ConcurrentHashMap<>();
 
     private final Map<String, Stall> stalls = new ConcurrentHashMap<>();
 
@@ -52,41 +71,35 @@ public final class MessageStalls {
 
     private final ReceiverActivity activity;
 
+    private @Nullable Outline cursor;
+
+    private volatile boolean backlogged;
+
+    private volatile Map<Cause, Waiting> waiting = Map.of();
+
+    /**
+     * The surveyed messages that have one cause.
+     *
+     * @param oldest the ID of the oldest one, to which the remaining components refer
+     */
+    public record Waiting(int count, String oldest, @Nullable Instant nextAttemptAt, @Nullable String blockedBy,
+            @Nullable String limit) {
+
+        private Waiting plus(Waiting later) {
+            return new Waiting(this.count + later.count, this.oldest, this.nextAttemptAt, this.blockedBy, this.limit);
+        }
+
+    }
+
     MessageStalls(Inboxes inboxes, MessageInspector inspector, ReceiverActivity activity) {
         this.inboxes = inboxes;
         this.inspector = inspector;
         this.activity = activity;
     }
 
-    /** Choose at random, so that a message that has a reason to wait hides no other. */
-    void found(List<Due> page, long now, Predicate<ChildKey> responsible) {
-        Map<String, Integer> candidates = new HashMap<>();
-        int first = ThreadLocalRandom.current().nextInt(page.size() + 1);
-        for (int i = 0; i < page.size(); i++) {
-            Due message = page.get((first + i) % page.size());
-            String type = this.inboxes.typeOf(message.receiver());
-            if (message.retryAt() <= now && candidates.getOrDefault(type, 0) < CANDIDATES_PER_PAGE
-                    && !this.inboxes.pauses().isKnownToHold(new Flow(type, message.lane()))) {
-                candidates.merge(type, 1, Integer::sum);
-                boolean local = responsible.test(message.receiver());
-                Map<ChildKey, Followed> sample = sampleOf(type, local);
-                // Only a query shows that another member's receiver has continued.
-                if (sample.size() < SAMPLE_SIZE
-                        && (local || now - Math.max(message.readyAt(), message.retryAt()) > GRACE.toMillis())) {
-                    sample.putIfAbsent(message.receiver(), new Followed());
-                }
-            }
-        }
-    }
-
-    private Map<ChildKey, Followed> sampleOf(String type, boolean local) {
-        return this.samples.computeIfAbsent(new Sample(type, local), (_) -> new ConcurrentHashMap<>());
-    }
-
-    void progressed(ChildKey receiver) {
-        String type = this.inboxes.typeOf(receiver);
-        this.activity.advanced(type);
-        sampleOf(type, true).remove(receiver);
+    /** Record how long the oldest due message has waited. */
+    void measured(Duration age) {
+        this.backlogged = age.compareTo(GRACE) >= 0;
     }
 
     void failed(String cause) {
@@ -94,111 +107,174 @@ public final class MessageStalls {
     }
 
     /**
-     * Examine the followed receivers, and update the stalls. This method blocks.
+     * Survey the messages, and update the stalls. This method blocks.
      * @param ready whether this member may deliver messages
      * @param pollProblem why polling has not completed recently
      */
     public void check(boolean ready, Predicate<ChildKey> responsible, @Nullable String pollProblem) {
-        this.samples.forEach((sample, followed) -> followed.keySet()
-            .removeIf((receiver) -> !ready || responsible.test(receiver) != sample.local()));
-        String unreadable = examineAll();
-        this.samples.forEach((sample, followed) -> {
-            if (sample.local()) {
-                Stall stall = this.stalls.computeIfAbsent(sample.type(),
+        String problem = pollProblem;
+        Function<StoredMessage, Category> categories = (message) -> new Category(
+                this.inboxes.typeOf(message.receiver()), responsible.test(message.receiver()));
+        if (ready && this.backlogged) {
+            try {
+                reviewFollowed();
+                survey(categories);
+            }
+            catch (RuntimeException ex) {
+                problem = FailureText.withRoot(ex);
+            }
+        }
+        else {
+            this.followed.clear();
+            this.waiting = Map.of();
+            this.cursor = null;
+        }
+        updateStalls(categories, (problem != null) ? problem : this.failure.get());
+    }
+
+    private void reviewFollowed() {
+        if (this.followed.isEmpty()) {
+            return;
+        }
+        List<StoredMessage> current = this.inboxes.store()
+            .refresh(this.followed.values().stream().map(Followed::message).toList());
+        List<MessageWait> waits = this.inspector.explainAmong(current, current);
+        this.followed.keySet().retainAll(current.stream().map(StoredMessage::id).collect(Collectors.toSet()));
+        for (int i = 0; i < current.size(); i++) {
+            StoredMessage message = current.get(i);
+            MessageWait latest = waits.get(i);
+            this.followed.computeIfPresent(message.id(), (_, known) -> known.next(message, latest));
+        }
+    }
+
+    private void survey(Function<StoredMessage, Category> categories) {
+        MessageStore store = this.inboxes.store();
+        long dueBy = this.inboxes.now() - GRACE.toMillis();
+        List<Outline> oldest = store.outlineDue(dueBy, null, PAGE);
+        List<MessageWait> waits = explain(oldest);
+        this.waiting = count(oldest, waits);
+        int examined = follow(oldest, waits, categories);
+        if (oldest.size() < PAGE && examined == oldest.size()) {
+            this.cursor = null;
+            return;
+        }
+        List<Outline> next = store.outlineDue(dueBy, (this.cursor != null) ? this.cursor : oldest.get(examined - 1),
+                PAGE);
+        examined = follow(next, explain(next), categories);
+        this.cursor = (next.size() < PAGE && examined == next.size()) ? null : next.get(examined - 1);
+        List<Outline> latest = store.outlineLatest(dueBy, LATEST);
+        follow(latest, explain(latest), categories);
+    }
+
+    private List<MessageWait> explain(List<Outline> page) {
+        return this.inspector.explainAmong(page.stream().map(Outline::message).toList(),
+                page.stream().sorted(Comparator.comparingLong(Outline::sequence)).map(Outline::message).toList());
+    }
+
+    private static Map<Cause, Waiting> count(List<Outline> page, List<MessageWait> waits) {
+        Map<Cause, Waiting> counts = new EnumMap<>(Cause.class);
+        for (int i = 0; i < page.size(); i++) {
+            MessageWait one = waits.get(i);
+            counts.merge(one.cause(),
+                    new Waiting(1, page.get(i).message().id(), one.nextAttemptAt(), one.blockedBy(), one.limit()),
+                    Waiting::plus);
+        }
+        return Collections.unmodifiableMap(counts);
+    }
+
+    /**
+     * Follow some overdue messages of a page. Their inboxes must confirm that, because a
+     * predecessor may be on another page.
+     * @return how many rows have been examined
+     */
+    private int follow(List<Outline> page, List<MessageWait> waits, Function<StoredMessage, Category> categories) {
+        Map<Category, Integer> room = new HashMap<>();
+        this.followed.values().forEach((known) -> room.merge(categories.apply(known.message()), 1, Integer::sum));
+        room.replaceAll((_, taken) -> Math.min(FOLLOWED_PER_PAGE, MAX_FOLLOWED - taken));
+        Predicate<StoredMessage> wanted = (message) -> !this.followed.containsKey(message.id())
+                && room.computeIfAbsent(categories.apply(message), (_) -> FOLLOWED_PER_PAGE) > 0;
+        long end = Time.after(MAX_CONFIRMATION);
+        int examined = 0;
+        do {
+            List<StoredMessage> batch = new ArrayList<>();
+            for (; examined < page.size() && batch.size() < CONFIRMED_AT_ONCE; examined++) {
+                if (waits.get(examined).overdue() && wanted.test(page.get(examined).message())) {
+                    batch.add(page.get(examined).message());
+                }
+            }
+            List<MessageWait> confirmed = batch.isEmpty() ? List.of() : this.inspector.explain(batch);
+            for (int i = 0; i < batch.size(); i++) {
+                StoredMessage message = batch.get(i);
+                if (confirmed.get(i).overdue() && wanted.test(message)) {
+                    room.merge(categories.apply(message), -1, Integer::sum);
+                    this.followed.put(message.id(), new Followed(message, confirmed.get(i), Time.nanos(), false));
+                }
+            }
+        }
+        while (examined < page.size() && !Time.hasPassed(end));
+        return examined;
+    }
+
+    private void updateStalls(Function<StoredMessage, Category> categories, @Nullable String problem) {
+        Map<String, Followed> stuck = new HashMap<>();
+        for (Followed known : this.followed.values()) {
+            Category category = categories.apply(known.message());
+            if (category.local()) {
+                stuck.put(category.type(), known);
+                this.stalls.computeIfAbsent(category.type(),
                         (type) -> new Stall("The due messages to the type '" + type + "'"));
-                Optional<ChildKey> stuck = followed.entrySet()
-                    .stream()
-                    .filter((entry) -> entry.getValue().overdue || unreadable != null)
-                    .map(Map.Entry::getKey)
-                    .findAny();
-                if (stuck.isEmpty() || this.activity.isWorkingOn(sample.type())) {
-                    stall.end();
-                }
-                else {
-                    stall.continues((unreadable != null) ? unreadable : causeOf(stuck.get(), pollProblem));
-                }
+            }
+        }
+        this.stalls.forEach((type, stall) -> {
+            Followed known = stuck.get(type);
+            if (known == null || this.activity.isWorkingOn(type)) {
+                stall.end();
+            }
+            else {
+                boolean down = known.last().overdue() && known.last().cause() == Cause.RECEIVER;
+                stall.continues(down ? "child " + known.message().receiver() + " is not running" : problem);
             }
         });
     }
 
-    /** Stop at the first failure, and describe it. */
-    private @Nullable String examineAll() {
-        try {
-            for (Map<ChildKey, Followed> sample : this.samples.values()) {
-                sample.entrySet().removeIf((entry) -> !examine(entry.getKey(), entry.getValue()));
-            }
-            return null;
-        }
-        catch (RuntimeException ex) {
-            return FailureText.withRoot(ex);
-        }
-    }
-
-    /** Return whether to follow a receiver further. */
-    private boolean examine(ChildKey receiver, Followed followed) {
-        if (Time.since(followed.since).compareTo(GRACE) < 0) {
-            return true;
-        }
-        List<StoredMessage> next = this.inboxes.next(receiver, Inboxes.SMALL_PAGE).messages();
-        if (next.isEmpty()) {
-            return false;
-        }
-        StoredMessage first = next.getFirst();
-        String attempt = first.id() + "/" + first.retryAt();
-        if (followed.attempt != null && !followed.attempt.equals(attempt)) {
-            return false;
-        }
-        Cause cause = this.inspector.explainFirst(first).cause();
-        if (cause == Cause.READY || (cause == Cause.RECEIVER && this.inspector.isDown(receiver))) {
-            followed.overdue = followed.attempt != null;
-            followed.attempt = attempt;
-            followed.explained = false;
-            return true;
-        }
-        // A passing call must not restart the time of a message that is stuck.
-        boolean tolerated = followed.overdue && !followed.explained;
-        followed.explained = true;
-        return tolerated;
-    }
-
-    private @Nullable String causeOf(ChildKey receiver, @Nullable String pollProblem) {
-        if (this.inspector.isDown(receiver)) {
-            return "child " + receiver + " is not running";
-        }
-        return (pollProblem != null) ? pollProblem : this.failure.get();
-    }
-
-    /** Return how long a message of the whole hub has been overdue, without blocking. */
+    /** Return how long a message of the whole hub has been overdue. */
     Duration overdue() {
-        return this.samples.values()
+        return this.followed.values()
             .stream()
-            .flatMap((sample) -> sample.values().stream())
-            .filter((followed) -> followed.overdue)
-            .map((followed) -> Time.since(followed.since))
+            .filter(Followed::lasting)
+            .map((known) -> Time.since(known.since()))
             .max(Comparator.naturalOrder())
             .orElse(Duration.ZERO);
     }
 
-    /** Describe the current stalls, without blocking. */
+    /** Return the causes of the hub's oldest due messages. */
+    public Map<Cause, Waiting> waiting() {
+        return this.waiting;
+    }
+
+    /** Describe the current stalls. */
     public List<String> problems() {
         return this.stalls.values().stream().map(Stall::problem).filter(Objects::nonNull).sorted().toList();
     }
 
-    private record Sample(String type, boolean local) {
+    /** The messages to one type, either on this member or on the others. */
+    private record Category(String type, boolean local) {
     }
 
-    /** Only the checking thread changes an instance. */
-    private static final class Followed {
+    /**
+     * A message that has been found overdue.
+     *
+     * @param lasting whether a second check has found that too
+     */
+    private record Followed(StoredMessage message, MessageWait last, long since, boolean lasting) {
 
-        private final long since = Time.nanos();
-
-        /** Identifies the attempt that was next at the first examination. */
-        private @Nullable String attempt;
-
-        /** Whether the wait had a cause at the last examination. */
-        private boolean explained;
-
-        private volatile boolean overdue;
+        @Nullable Followed next(StoredMessage current, MessageWait latest) {
+            // A passing call or a late response must not restart the time.
+            boolean tolerated = this.lasting && this.last.overdue()
+                    && (latest.cause() == Cause.RECEIVER || latest.cause() == Cause.UNKNOWN);
+            return (current.retryAt() == this.message.retryAt() && (latest.overdue() || tolerated))
+                    ? new Followed(current, latest, this.since, true) : null;
+        }
 
     }
 

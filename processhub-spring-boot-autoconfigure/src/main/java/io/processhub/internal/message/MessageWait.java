@@ -15,9 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param nextAttemptAt the earliest time of the next attempt, if the cause has an end
  * @param blockedBy the ID of the message that is in the way
  * @param limit the name of the limit that is in the way
+ * @param overdue whether the message could have started, or its receiver should be
+ * running and is not
  */
 public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullable String blockedBy,
-        @Nullable MessagePause pause, @Nullable String limit) {
+        @Nullable MessagePause pause, @Nullable String limit, boolean overdue) {
 
     /** The endpoint shows these names, and {@link AttemptNote} stores them. */
     public enum Cause {
@@ -27,7 +29,7 @@ public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullabl
         /** Nothing is in the way. A message that stays ready is overdue. */
         READY,
 
-        /** The message may be ready or running, or wait for something unseen. */
+        /** The receiver's member has not responded, or runs an earlier version. */
         UNKNOWN
 
     }
@@ -49,8 +51,9 @@ public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullabl
         @Nullable MessagePause pause();
 
         /**
-         * Return the receiver's first messages and those that await a retry, in the order
-         * of sending.
+         * Return the sender's first messages to the receiver and one that awaits a retry,
+         * in the order of sending. The message itself is included unless it has left the
+         * inbox.
          */
         List<StoredMessage> front();
 
@@ -76,7 +79,7 @@ public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullabl
         MessagePause pause = facts.pause();
         if (pause != null
                 && (pause.until() == null || pause.until().toEpochMilli() > Math.max(now, message.retryAt()))) {
-            return new MessageWait(Cause.PAUSE, pause.until(), null, pause, null);
+            return new MessageWait(Cause.PAUSE, pause.until(), null, pause, null, false);
         }
         if (message.retryAt() > now) {
             AttemptNote note = AttemptNote.find(message);
@@ -99,27 +102,29 @@ public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullabl
         // A message that has just been delivered is missing from the front too.
         if (!first.id().equals(message.id()) && (inFront || first.readyAt() < message.readyAt())) {
             return new MessageWait(Cause.EARLIER_MESSAGE,
-                    (first.retryAt() > now) ? Instant.ofEpochMilli(first.retryAt()) : null, first.id(), null, null);
+                    (first.retryAt() > now) ? Instant.ofEpochMilli(first.retryAt()) : null, first.id(), null, null,
+                    false);
         }
         return switch (facts.receiver()) {
-            case BUSY -> new MessageWait(Cause.RECEIVER, null, facts.running(), null, null);
-            case PAUSED, NOT_RUNNING -> plain(Cause.RECEIVER);
+            case BUSY -> new MessageWait(Cause.RECEIVER, null, facts.running(), null, null, false);
+            case PAUSED -> plain(Cause.RECEIVER);
+            case NOT_RUNNING -> new MessageWait(Cause.RECEIVER, null, null, null, null, true);
             case UNDEFINED_TYPE -> plain(Cause.RELEASE);
             case UNKNOWN -> plain(Cause.UNKNOWN);
             case FREE -> {
                 String limit = facts.occupiedLimit();
-                yield (limit != null) ? new MessageWait(Cause.LIMIT, null, null, null, limit)
-                        : plain(inFront ? Cause.READY : Cause.UNKNOWN);
+                yield (limit != null) ? new MessageWait(Cause.LIMIT, null, null, null, limit, false)
+                        : plain(inFront ? Cause.READY : Cause.ENDED);
             }
         };
     }
 
     private static MessageWait plain(Cause cause) {
-        return new MessageWait(cause, null, null, null, null);
+        return new MessageWait(cause, null, null, null, null, cause == Cause.READY);
     }
 
     private static MessageWait until(Cause cause, long time) {
-        return new MessageWait(cause, Instant.ofEpochMilli(time), null, null, null);
+        return new MessageWait(cause, Instant.ofEpochMilli(time), null, null, null, false);
     }
 
 }

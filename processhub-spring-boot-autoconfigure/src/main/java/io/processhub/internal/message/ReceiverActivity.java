@@ -1,11 +1,20 @@
 package io.processhub.internal.message;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
 import io.processhub.Member;
@@ -13,35 +22,38 @@ import io.processhub.MemberId;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.message.limit.Members;
 import io.processhub.internal.message.limit.MessageLimits;
-import io.processhub.internal.protocol.LimitMessage;
-import io.processhub.internal.protocol.LimitMessage.BusyReceiver;
-import io.processhub.internal.runtime.Job;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.LimitMessage.Activity;
+import io.processhub.internal.protocol.LimitMessage.Inquiry;
+import io.processhub.internal.protocol.LimitMessage.ReceiverStatus;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which messages are running in the cluster. Storing that would add a statement to
- * each delivery, so the members report it to each other every second. Thread-safe; never
- * blocks.
+ * Knows what this member's receivers are doing, and queries the other members about
+ * theirs. Storing that would add a statement to each delivery. Thread-safe.
  */
 final class ReceiverActivity {
 
-    /** How long a report is valid, and how long an attempt counts as recent. */
+    /** How long an attempt counts as recent. */
     private static final Duration RECENT = Duration.ofSeconds(10);
 
-    private static final int MAX_REPORTED = 2000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    private final Map<ChildKey, OpenAttempt> attempts = new ConcurrentHashMap<>();
+    private static final int MAX_ADMITTED = 20_000;
+
+    private final Map<ChildKey, TurnProgress> turns = new ConcurrentHashMap<>();
+
+    private final Map<ChildKey, String> admitted = new ConcurrentHashMap<>();
 
     /** Until when the last attempt of each type is recent. */
     private final Map<String, Long> advancing = new ConcurrentHashMap<>();
 
-    private final Map<MemberId, Report> reports = new ConcurrentHashMap<>();
+    private final AtomicLong numbers = new AtomicLong(ThreadLocalRandom.current().nextLong());
 
-    private final Job job = Job.every(Duration.ofSeconds(1), "report the running messages", this::report);
-
-    private volatile boolean reportedWork;
+    private final Map<Long, CompletableFuture<Optional<Activity>>> pending = new ConcurrentHashMap<>();
 
     private final Receivers receivers;
 
@@ -55,119 +67,183 @@ final class ReceiverActivity {
         this.limits = limits;
     }
 
-    Job job() {
-        return this.job;
+    /**
+     * Begin a receiver's turn, and return {@code false} if it has one already. While a
+     * deployment adds or removes a limit, an ordinary and a limited turn could otherwise
+     * execute the same message.
+     */
+    boolean beginTurn(ChildKey receiver) {
+        return this.turns.putIfAbsent(receiver, new TurnProgress()) == null;
     }
 
-    /** Record the stage of the one message that a receiver has in its mailbox. */
-    void entered(StoredMessage message, Stage stage) {
-        OpenAttempt attempt = new OpenAttempt(message.id(), stage);
-        if (stage == Stage.QUEUED) {
-            this.attempts.put(message.receiver(), attempt);
-        }
-        else {
-            // The attempt may have been given up meanwhile.
-            this.attempts.replace(message.receiver(), attempt);
-        }
+    void endTurn(ChildKey receiver) {
+        this.turns.remove(receiver);
     }
 
+    /**
+     * Record that a message has its permits, so that its limit excuses no further wait.
+     */
+    void admit(StoredMessage message) {
+        if (this.admitted.size() >= MAX_ADMITTED) {
+            this.admitted.clear();
+        }
+        this.admitted.put(message.receiver(), message.id());
+    }
+
+    void endAdmission(ChildKey receiver) {
+        this.admitted.remove(receiver);
+    }
+
+    /** Record that the receiver's thread checks whether a message may begin. */
+    void preparing(ChildKey receiver) {
+        update(receiver, (turn) -> turn.preparing = true);
+    }
+
+    void started(StoredMessage message) {
+        endAdmission(message.receiver());
+        update(message.receiver(), (turn) -> {
+            turn.running = message.id();
+            turn.productive = true;
+        });
+    }
+
+    /** Record that a message has left its receiver's mailbox. */
     void left(ChildKey receiver) {
-        this.attempts.remove(receiver);
+        update(receiver, (turn) -> {
+            turn.running = null;
+            turn.preparing = false;
+        });
+    }
+
+    private void update(ChildKey receiver, Consumer<TurnProgress> change) {
+        Optional.ofNullable(this.turns.get(receiver)).ifPresent(change);
     }
 
     /** Record that an attempt has had an outcome. */
-    void advanced(String type) {
-        this.advancing.put(type, Time.after(RECENT));
+    void advanced(ChildKey receiver) {
+        endAdmission(receiver);
+        this.advancing.put(this.receivers.locator().typeOf(receiver), Time.after(RECENT));
     }
 
     /** Return whether this member runs a message of a type, or recently has. */
     boolean isWorkingOn(String type) {
-        return advancesHere(type) || this.attempts.entrySet()
+        return advancingTypes().contains(type) || this.turns.entrySet()
             .stream()
-            .anyMatch((entry) -> entry.getValue().stage() == Stage.RUNNING
-                    && this.receivers.locator().typeOf(entry.getKey()).equals(type));
+            .anyMatch((turn) -> turn.getValue().running != null
+                    && this.receivers.locator().typeOf(turn.getKey()).equals(type));
     }
 
-    /** Return whether an attempt of a limited type has recently ended on any member. */
-    boolean advances(String type) {
-        return advancesHere(type)
-                || this.reports.values().stream().anyMatch((report) -> report.activity().advancing().contains(type));
-    }
-
-    private boolean advancesHere(String type) {
-        Long until = this.advancing.get(type);
-        return until != null && !Time.hasPassed(until);
-    }
-
-    /** Return what a receiver is busy with, if this member knows of anything. */
-    @Nullable BusyReceiver find(ChildKey receiver) {
-        BusyReceiver busy = findHere(receiver);
-        for (Report report : this.reports.values()) {
-            busy = (busy != null) ? busy : report.receivers().get(receiver);
-        }
-        return busy;
-    }
-
-    private @Nullable BusyReceiver findHere(ChildKey receiver) {
-        OpenAttempt attempt = this.attempts.get(receiver);
-        if (attempt != null && attempt.stage() != Stage.QUEUED) {
-            return (attempt.stage() == Stage.RUNNING) ? new BusyReceiver(receiver, attempt.id()) : null;
-        }
-        ChildMailbox mailbox = this.receivers.host().activeMailbox(receiver);
-        return (mailbox != null && mailbox.isExecuting()) ? new BusyReceiver(receiver, null) : null;
-    }
-
-    /** Return whether this member would know of a receiver's running message. */
-    boolean sees(ChildKey receiver) {
-        if (this.members.cluster().isCallOnly()) {
-            return false;
-        }
-        MemberId holder = this.members.view().responsibleFor(receiver);
-        if (holder == null || holder.equals(this.members.self())) {
-            return true;
-        }
-        Report report = this.reports.get(holder);
-        return this.limits.reportsActivity(holder) && (report == null || report.activity().complete());
-    }
-
-    void receive(LimitMessage.Activity activity) {
-        Map<ChildKey, BusyReceiver> byKey = new HashMap<>();
-        activity.receivers().forEach((busy) -> byKey.put(busy.key(), busy));
-        this.reports.put(activity.member(), new Report(activity, byKey, Time.after(RECENT)));
-    }
-
-    private void report() {
-        this.reports.values().removeIf((report) -> Time.hasPassed(report.validUntil()));
+    private List<String> advancingTypes() {
         this.advancing.values().removeIf(Time::hasPassed);
-        List<BusyReceiver> busy = this.attempts.keySet()
-            .stream()
-            .flatMap((receiver) -> Stream.ofNullable(findHere(receiver)))
-            .limit(MAX_REPORTED)
-            .toList();
-        List<String> types = this.advancing.keySet().stream().filter((type) -> this.limits.of(type) != null).toList();
-        boolean works = !busy.isEmpty() || !types.isEmpty();
-        if (works || this.reportedWork) {
-            var activity = new LimitMessage.Activity(this.members.self(), busy, busy.size() < MAX_REPORTED, types);
-            for (Member member : this.members.view().members()) {
-                if (!member.id().equals(this.members.self()) && this.limits.reportsActivity(member.id())) {
-                    this.members.cluster().send(member.node(), activity);
-                }
+        return List.copyOf(this.advancing.keySet());
+    }
+
+    private ReceiverStatus statusOf(ChildKey receiver) {
+        TurnProgress turn = Objects.requireNonNullElseGet(this.turns.get(receiver), TurnProgress::new);
+        ChildMailbox mailbox = this.receivers.host().activeMailbox(receiver);
+        boolean busy = turn.productive || (!turn.preparing && mailbox != null && mailbox.isExecuting());
+        return new ReceiverStatus(receiver, mailbox == null && !EntityKeys.isEntity(receiver), busy, turn.running,
+                this.admitted.get(receiver));
+    }
+
+    private Activity describe(long request, List<ChildKey> keys) {
+        return new Activity(request,
+                keys.stream()
+                    .map(this::statusOf)
+                    .filter((status) -> !status.equals(ReceiverStatus.idle(status.key())))
+                    .toList(),
+                advancingTypes());
+    }
+
+    void receive(Inquiry inquiry) {
+        Threads.virtual("processhub-inquiry")
+            .start(() -> this.members.cluster()
+                .send(inquiry.replyTo(), describe(inquiry.request(), inquiry.receivers())));
+    }
+
+    void receive(Activity activity) {
+        Optional.ofNullable(this.pending.get(activity.request()))
+            .ifPresent((response) -> response.complete(Optional.of(activity)));
+    }
+
+    /** Query the members of some receivers. This method blocks. */
+    Snapshot inquire(List<ChildKey> keys) {
+        Snapshot snapshot = new Snapshot(new HashMap<>(), new HashSet<>());
+        Map<MemberId, List<ChildKey>> shares = new HashMap<>();
+        List<Member> all = this.members.view().members();
+        all.forEach((member) -> shares.put(member.id(), new ArrayList<>()));
+        for (ChildKey key : keys) {
+            List<ChildKey> share = shares.get(this.members.view().responsibleFor(key));
+            if (share != null) {
+                share.add(key);
+            }
+            else {
+                snapshot.receivers().put(key, new ReceiverStatus(key, true, false, null, null));
             }
         }
-        this.reportedWork = works;
+        // Any member may be using a limit.
+        boolean limited = keys.stream()
+            .map(this.receivers.locator()::typeOf)
+            .distinct()
+            .anyMatch((type) -> this.limits.of(type) != null);
+        Map<MemberId, CompletableFuture<Optional<Activity>>> responses = new HashMap<>();
+        for (Member member : all) {
+            List<ChildKey> share = shares.getOrDefault(member.id(), List.of());
+            if (limited || !share.isEmpty()) {
+                responses.put(member.id(), request(member, share));
+            }
+        }
+        responses.forEach((member, response) -> response.join()
+            .ifPresent((activity) -> snapshot.add(shares.getOrDefault(member, List.of()), activity)));
+        return snapshot;
     }
 
-    /** How far a message has come in its receiver's mailbox. */
-    enum Stage {
+    private CompletableFuture<Optional<Activity>> request(Member member, List<ChildKey> keys) {
+        if (member.id().equals(this.members.self())) {
+            return CompletableFuture.completedFuture(Optional.of(describe(0, keys)));
+        }
+        Optional<Member> self = this.members.view()
+            .membersWithSelf()
+            .stream()
+            .filter((known) -> known.id().equals(this.members.self()))
+            .findFirst();
+        if (self.isEmpty() || !this.limits.reportsActivity(member.id())) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        long number = this.numbers.incrementAndGet();
+        CompletableFuture<Optional<Activity>> response = new CompletableFuture<>();
+        this.pending.put(number, response);
+        this.members.cluster().send(member.node(), new Inquiry(self.get().node(), number, List.copyOf(keys)));
+        Duration timeout = TIMEOUT.plus(this.members.cluster().roundTrip().multipliedBy(3));
+        return response.completeOnTimeout(Optional.empty(), timeout.toNanos(), TimeUnit.NANOSECONDS)
+            .whenComplete((_, _) -> this.pending.remove(number));
+    }
 
-        QUEUED, PREPARING, RUNNING
+    /**
+     * The responses of the members.
+     *
+     * @param receivers lacks those whose member has not responded
+     * @param advancing the types of which an attempt has recently ended
+     */
+    record Snapshot(Map<ChildKey, ReceiverStatus> receivers, Set<String> advancing) {
+
+        private void add(List<ChildKey> requested, Activity activity) {
+            requested.forEach((key) -> this.receivers.put(key, ReceiverStatus.idle(key)));
+            activity.receivers().forEach((status) -> this.receivers.put(status.key(), status));
+            this.advancing.addAll(activity.advancing());
+        }
 
     }
 
-    private record OpenAttempt(String id, Stage stage) {
-    }
+    private static final class TurnProgress {
 
-    private record Report(LimitMessage.Activity activity, Map<ChildKey, BusyReceiver> receivers, long validUntil) {
+        private volatile boolean preparing;
+
+        private volatile @Nullable String running;
+
+        /** Whether a message has begun, so that the receiver is also busy between two. */
+        private volatile boolean productive;
+
     }
 
 }

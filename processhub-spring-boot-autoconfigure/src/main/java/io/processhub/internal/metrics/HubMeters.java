@@ -2,9 +2,11 @@ package io.processhub.internal.metrics;
 
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,6 +35,8 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.hub.Vitals;
 import io.processhub.internal.message.MessageDelivery;
+import io.processhub.internal.message.MessageStalls;
+import io.processhub.internal.message.MessageWait.Cause;
 import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.internal.store.WriteMonitor;
@@ -208,6 +212,14 @@ public final class HubMeters implements MeterBinder {
         }
         for (String limit : this.hub.messages().limits().configuredNames()) {
             bindLimit(meters.with("limit", limit), limit);
+        }
+        for (Cause cause : EnumSet.complementOf(EnumSet.of(Cause.TIME, Cause.ENDED))) {
+            meters.with("cause", name(cause))
+                .gauge("processhub.messages.waiting",
+                        (hub) -> Optional.ofNullable(hub.messages().stalls().waiting().get(cause))
+                            .map(MessageStalls.Waiting::count)
+                            .orElse(0),
+                        "Oldest due messages of the whole hub by what they are waiting for");
         }
         meters.gauge("processhub.messages.due", (hub) -> hub.vitals().messages().due(),
                 "Due messages of the whole hub that await delivery");

@@ -16,7 +16,7 @@ public sealed interface LimitMessage extends Message {
     /**
      * The limits that a member has configured.
      *
-     * @param reportsActivity whether it sends and understands {@link Activity}
+     * @param reportsActivity whether it responds to an {@link Inquiry}
      */
     record Limits(List<Limit> limits, boolean reportsActivity) {
 
@@ -55,23 +55,34 @@ public sealed interface LimitMessage extends Message {
     record TurnReport(MemberId member, long turn, TurnState state) implements LimitMessage {
     }
 
-    /**
-     * Reports to all members which messages one is working on, with or without a limit.
-     * It is sent every second while there are any.
-     *
-     * @param complete whether all busy receivers are listed
-     * @param advancing the limited types of which an attempt has recently ended
-     */
-    record Activity(MemberId member, List<BusyReceiver> receivers, boolean complete,
-            List<String> advancing) implements LimitMessage {
+    /** Requests the {@link Activity} of some receivers, with or without a limit. */
+    record Inquiry(String replyTo, long request, List<ChildKey> receivers) implements LimitMessage {
     }
 
     /**
-     * A receiver that has a message in its mailbox.
+     * The response to an {@link Inquiry}.
      *
-     * @param running the ID of that message, or {@code null} if other work is running
+     * @param receivers those that are not simply idle
+     * @param advancing the types of which an attempt has recently ended on the sender
      */
-    record BusyReceiver(ChildKey key, @Nullable String running) {
+    record Activity(long request, List<ReceiverStatus> receivers, List<String> advancing) implements LimitMessage {
+    }
+
+    /**
+     * What a receiver is doing.
+     *
+     * @param down whether it is not running, and a message would not activate it
+     * @param busy whether it is executing a message or other work
+     * @param running the ID of that message
+     * @param admitted the ID of a message that has passed its limit, but has not begun
+     */
+    record ReceiverStatus(ChildKey key, boolean down, boolean busy, @Nullable String running,
+            @Nullable String admitted) {
+
+        public static ReceiverStatus idle(ChildKey key) {
+            return new ReceiverStatus(key, false, false, null, null);
+        }
+
     }
 
     /** The progress of a turn. */

@@ -110,7 +110,7 @@ public interface MessageStore {
     /**
      * Record a failed or postponed attempt, unless the message no longer
      * {@linkplain #exists exists}. A running copy returns to its original slot if that is
-     * not locked. The context is stored too.
+     * not locked. The note is stored too.
      */
     void retryAt(StoredMessage message, long time, int attempts, String error);
 
@@ -136,8 +136,8 @@ public interface MessageStore {
 
     /**
      * Return some messages to one receiver: the first pending ones, or the latest that
-     * have failed. No index has the receivers of the latter, so only the hub's latest
-     * {@link Backlog#MAX_COUNT} are searched.
+     * have failed. Without the index of {@code failure-*.sql}, only the hub's latest
+     * failures are searched.
      */
     List<StoredMessage> listTo(ChildKey receiver, StoredMessage.Status status, int limit);
 
@@ -148,8 +148,26 @@ public interface MessageStore {
      */
     List<StoredMessage> frontsOf(List<ChildKey> receivers, long now, int limit);
 
-    /** Store the context of a dead letter, if it still is one. */
-    void updateContext(StoredMessage deadLetter);
+    /**
+     * Like {@link #frontsOf}, but for the senders of some due messages to one receiver,
+     * wherever those are in its inbox. The result includes those that are still there.
+     * This method scans the inbox.
+     */
+    List<StoredMessage> frontsOfSenders(List<StoredMessage> messages, long now);
+
+    /** Like {@link #findDue}, but return what determines the wait of each message. */
+    List<Outline> outlineDue(long now, @Nullable Outline after, int limit);
+
+    /** Like {@link #outlineDue}, but return the messages that have fallen due last. */
+    List<Outline> outlineLatest(long now, int limit);
+
+    /**
+     * Read the messages that are still in their inboxes again, without their contents.
+     */
+    List<StoredMessage> refresh(List<StoredMessage> messages);
+
+    /** Store the note of a dead letter. */
+    void updateNote(StoredMessage deadLetter);
 
     Backlog backlog(long now);
 
@@ -192,6 +210,10 @@ public interface MessageStore {
      * number
      */
     record Head(String sender, Lane lane, boolean delayed, long order) {
+    }
+
+    /** A pending message without its contents, and its place in the order of sending. */
+    record Outline(StoredMessage message, long sequence) {
     }
 
     /** The first messages of a lane after a position. */

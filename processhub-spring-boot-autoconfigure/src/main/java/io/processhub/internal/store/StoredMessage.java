@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param attempts the number of failed attempts
  * @param lane the lane of a pending message
  * @param retryAt the time of the next attempt as it was read, or 0 if none was set
+ * @param note the hub's own account of the last attempt, which only lists read
  */
 public record StoredMessage(String slot, String id, String sender, Invocation call, @Nullable String compensation,
         String context, long sentAt, long dueAt, Status status, int attempts, @Nullable String error, Lane lane,
-        long retryAt) {
+        long retryAt, @Nullable String note) {
 
     /** The suffix of a running copy's slot. */
     public static final String RUNNING = "+run";
@@ -29,7 +30,7 @@ public record StoredMessage(String slot, String id, String sender, Invocation ca
     /** Create a message that has no lane yet. */
     public StoredMessage(String slot, String id, String sender, Invocation call, @Nullable String compensation,
             String context, long sentAt, long dueAt, Status status, int attempts, @Nullable String error) {
-        this(slot, id, sender, call, compensation, context, sentAt, dueAt, status, attempts, error, Lane.NONE, 0);
+        this(slot, id, sender, call, compensation, context, sentAt, dueAt, status, attempts, error, Lane.NONE, 0, null);
     }
 
     /** A method of a child, and its arguments as a JSON array. */
@@ -80,17 +81,18 @@ public record StoredMessage(String slot, String id, String sender, Invocation ca
     public StoredMessage runningCopy() {
         return !needsRunningCopy() ? this
                 : new StoredMessage(this.slot + RUNNING, this.id, this.sender, this.call, this.compensation,
-                        this.context, this.sentAt, this.dueAt, this.status, this.attempts, this.error, this.lane, 0);
+                        this.context, this.sentAt, this.dueAt, this.status, this.attempts, this.error, this.lane, 0,
+                        null);
     }
 
     public StoredMessage in(Lane assigned) {
         return new StoredMessage(this.slot, this.id, this.sender, this.call, this.compensation, this.context,
-                this.sentAt, this.dueAt, this.status, this.attempts, this.error, assigned, this.retryAt);
+                this.sentAt, this.dueAt, this.status, this.attempts, this.error, assigned, this.retryAt, this.note);
     }
 
-    public StoredMessage withContext(String entries) {
-        return new StoredMessage(this.slot, this.id, this.sender, this.call, this.compensation, entries, this.sentAt,
-                this.dueAt, this.status, this.attempts, this.error, this.lane, this.retryAt);
+    public StoredMessage withNote(@Nullable String text) {
+        return new StoredMessage(this.slot, this.id, this.sender, this.call, this.compensation, this.context,
+                this.sentAt, this.dueAt, this.status, this.attempts, this.error, this.lane, this.retryAt, text);
     }
 
     /** Return the slot to which this message was sent. */

@@ -20,8 +20,10 @@ begin
             'PROCESSHUB_MESSAGE_INBOX',
             'PROCESSHUB_MESSAGE_RETRY',
             'PROCESSHUB_MESSAGE_POLL',
-            'PROCESSHUB_ENTITY_LIST']) name)
-        and exists (select from pg_attribute where attrelid = to_regclass('PROCESSHUB_ENTITY') and attname = 'written_at') then
+            'PROCESSHUB_ENTITY_LIST',
+            'PROCESSHUB_MESSAGE_FAILED']) name)
+        and exists (select from pg_attribute where attrelid = to_regclass('PROCESSHUB_ENTITY') and attname = 'written_at')
+        and exists (select from pg_attribute where attrelid = to_regclass('PROCESSHUB_MESSAGE') and attname = 'last_attempt') then
         return;
     end if;
     -- New tables in an earlier schema of the path would hide the existing ones.
@@ -164,6 +166,25 @@ begin
     -- Lists entities by ID prefix, whatever the collation of the database.
     if not exists (select from pg_index where indrelid = ''PROCESSHUB_ENTITY''::regclass and indexrelid = to_regclass(''PROCESSHUB_ENTITY_LIST'')) then
         create index if not exists PROCESSHUB_ENTITY_LIST on PROCESSHUB_ENTITY (child_key collate "C");
+    end if;
+    perform set_config(''lock_timeout'', original_timeout, true);
+exception when lock_not_available then
+    raise lock_not_available using message = ''The ProcessHub tables were not changed, because another session has locked one. ''
+        || ''Run the script again when no backup, VACUUM or long transaction is using them.'';
+end';
+
+-- All statements on the table queue behind these, so they run only if needed, and wait only briefly.
+do '
+declare
+    original_timeout text := current_setting(''lock_timeout'');
+begin
+    set local lock_timeout = 250;
+    -- Running members begin to use the index when the column is committed.
+    if not exists (select from pg_attribute where attrelid = ''PROCESSHUB_MESSAGE''::regclass and attname = ''last_attempt'') then
+        alter table PROCESSHUB_MESSAGE add column if not exists last_attempt text;
+    end if;
+    if not exists (select from pg_index where indrelid = ''PROCESSHUB_MESSAGE''::regclass and indexrelid = to_regclass(''PROCESSHUB_MESSAGE_FAILED'')) then
+        create index if not exists PROCESSHUB_MESSAGE_FAILED on PROCESSHUB_MESSAGE (receiver, status, ready_at) where status in (''DEAD'', ''COMPENSATED'');
     end if;
     perform set_config(''lock_timeout'', original_timeout, true);
 exception when lock_not_available then

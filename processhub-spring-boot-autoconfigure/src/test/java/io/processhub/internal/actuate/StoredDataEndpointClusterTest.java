@@ -230,7 +230,8 @@ class StoredDataEndpointClusterTest {
         String first = hub().send(timer);
         String slot = awaitMessage(this.showing, "pending", first).path("slot").asString();
         String second = hub().send(timer);
-        await().until(() -> meter(this.hiding, "due") == 1 && meter(this.hiding, "overdue") > 0);
+        await().until(() -> meter(this.hiding, "due") == 1 && meter(this.hiding, "oldest") > 0);
+        assertThat(meter(this.hiding, "overdue")).isZero();
         String pages = HUB + "/messages?state=pending&limit=1&after=";
         Response page = this.showing.get(pages);
         assertThat(page.text()).contains(stranded).doesNotContain(second);

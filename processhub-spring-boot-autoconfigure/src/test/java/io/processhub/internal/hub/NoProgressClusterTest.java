@@ -4,9 +4,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.processhub.AlarmListener;
 import io.processhub.HubEntity;
@@ -16,6 +18,9 @@ import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.actuate.HubHealthAutoConfiguration;
+import io.processhub.internal.message.MessageDelivery;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.time.Time;
 import io.processhub.support.Counters;
 import io.processhub.support.TestApplications;
@@ -62,7 +67,12 @@ class NoProgressClusterTest {
     void onlyTheMessagesWithoutAReasonToWaitAreReported(CapturedOutput log) throws SQLException {
         ProcessHubTemplate hub = this.cluster.startHub(Application.class);
         hub.pauseMessages(MessageSelector.ofGroup("paused"));
+        // The stuck message is deep in its inbox, and in the middle of its type's
+        // backlog.
+        hub.pauseMessages(MessageSelector.ofGroup("backlog"));
+        addBacklog(hub, 2100);
         hub.send(HubMessage.toEntity(LockedApi.class, "a", LockedApi::work).named("name").inGroup("paused"));
+        addBacklog(hub, 200);
         List.of("a", "b").forEach((id) -> hub.send(LimitedApi.class, id, LimitedApi::work));
         hub.pauseMessages(MessageSelector.ofType("paused"));
         hub.send(PausedApi.class, "b", PausedApi::work);
@@ -78,7 +88,7 @@ class NoProgressClusterTest {
             assertThat(List.of(health(hub), log.getOut())).allSatisfy((text) -> assertThat(text)
                 .contains("type 'locked' have made no progress", "a transaction is replacing or canceling")
                 .doesNotContain("type 'paused' have made", "type 'limited' have made"));
-            assertThat(health(hub)).contains("late=true");
+            assertThat(health(hub)).contains("late=true", "PAUSE=Waiting[count=2000");
         }
         advanceUntil(hub, (health) -> !health.contains("noProgress"));
         // The paused, running and limited messages have waited just as long.
@@ -101,6 +111,16 @@ class NoProgressClusterTest {
                     "runs of schedule report have made no progress");
         }
         advanceUntil(hub, (health) -> !health.contains("no progress"));
+    }
+
+    private void addBacklog(ProcessHubTemplate hub, int count) {
+        MessageDelivery delivery = this.cluster.context(hub).getBean(LocalHub.class).messages();
+        delivery.commit(Stream.generate(() -> UUID.randomUUID().toString())
+            .limit(count)
+            .<MessageChange>map((id) -> new MessageChange.Send(new StoredMessage(id, id, "backlog",
+                    new StoredMessage.Invocation("@entity/locked/a", "work()", "[]"), null,
+                    "{\"message-group\":\"backlog\"}", delivery.now(), 0, StoredMessage.Status.PENDING, 0, null)))
+            .toList());
     }
 
     private void advanceUntil(ProcessHubTemplate hub, Predicate<String> health) {

@@ -70,12 +70,14 @@ class OutageLogClusterTest {
             assertThat(lines(output, "Child @entity/order/.* while handling .*pay")).isEqualTo(2);
             assertThat(lines(output, "Child @entity/refund/.* while handling .*pay")).isOne();
             assertThat(lines(output, "Child @entity/order/.* while handling .*ship")).isOne();
-            assertThat(lines(output, "has become a dead letter")).isEqualTo(3);
+            // Twenty receivers are named every ten seconds.
+            assertThat(lines(output, "has become a dead letter")).isBetween(20L, 2L * CHILDREN - 1);
             assertThat(lines(output, "The alarm of child")).isOne();
             assertThat(lines(output, "Child id-\\d+ failed")).isOne();
 
-            await().until(() -> count(output, "dead letters") == 3 * (CHILDREN - 1)
-                    && count(output, "while handling .*") == 4 * (CHILDREN - 1));
+            await()
+                .until(() -> count(output, "dead letters") + lines(output, "has become a dead letter") == 3 * CHILDREN
+                        && count(output, "while handling .*") == 4 * (CHILDREN - 1));
             assertThat(lines(output, "has been blocked for .* in .*hang")).isOne();
             partner.response.complete(null);
         }

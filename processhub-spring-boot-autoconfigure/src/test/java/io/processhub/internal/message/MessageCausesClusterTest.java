@@ -8,9 +8,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
 import io.processhub.HubMessage.Priority;
+import io.processhub.Member;
+import io.processhub.MemberId;
 import io.processhub.MessageIncidentEvent;
 import io.processhub.MessagePostponedException;
 import io.processhub.MessageSelector;
@@ -19,6 +22,7 @@ import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,6 +39,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * An operator who may see no values finds out on any member why a message has not run.
  */
+@Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MessageCausesClusterTest {
 
@@ -44,16 +49,20 @@ class MessageCausesClusterTest {
 
     private static final CountDownLatch released = new CountDownLatch(1);
 
-    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url());
+    private final String url = H2Databases.url();
 
-    private final List<WebMember> members = List.of(start(), start());
+    private final TestApplications cluster = new TestApplications();
+
+    private final List<WebMember> members = List.of(start(false), start(false), start(true));
 
     private final ProcessHubTemplate hub = this.members.getFirst().hub();
 
-    private WebMember start() {
+    private WebMember start(boolean callOnly) {
         String chat = "processhub.messages.receivers.chat.";
         String hasty = "processhub.messages.receivers.hasty.";
-        return WebMember.startWith(Beans.class, this.cluster, "management.endpoint.processhub.access=unrestricted",
+        return WebMember.startWith(Beans.class, this.cluster, "spring.datasource.url=" + this.url,
+                "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always",
+                "processhub.cluster.call-only=" + callOnly, "management.endpoint.processhub.access=unrestricted",
                 chat + "max-concurrent-per-group=2", chat + "reserved-for-high-per-group=1",
                 chat + "initial-backoff=1h", hasty + "timeout=1s", hasty + "max-attempts=1");
     }
@@ -118,6 +127,14 @@ class MessageCausesClusterTest {
         String second = this.hub.send(message("postponing", ""));
         assertThat(awaitCause(first, "POSTPONEMENT").hasNonNull("nextAttemptAt")).isTrue();
         assertThat(awaitCause(second, "EARLIER_MESSAGE").path("blockedBy").asString()).isEqualTo(first);
+        MeterRegistry meters = this.members.getFirst().context().getBean(MeterRegistry.class);
+        await()
+            .until(() -> meters.get("processhub.messages.waiting").tag("cause", "postponement").gauge().value() == 1);
+        assertThat(this.members.getFirst()
+            .get(HUB + "/summary")
+            .body()
+            .at("/messages/waiting/POSTPONEMENT/oldest")
+            .asString()).isEqualTo(first);
     }
 
     @Test
@@ -145,16 +162,36 @@ class MessageCausesClusterTest {
     @ExtendWith(OutputCaptureExtension.class)
     void timeoutsAndGivingUpAreReported(CapturedOutput log) {
         String dead = this.hub.send(HastyApi.class, "dead", HastyApi::hang);
+        String second = this.hub.send(HastyApi.class, "second", HastyApi::hang);
         String compensated = this.hub
             .send(HubMessage.toEntity(HastyApi.class, "compensated", HastyApi::hang).onFailure(message("apology", "")));
 
         awaitEvents(dead, MessageIncidentEvent.Kind.TIMED_OUT, MessageIncidentEvent.Kind.DEAD_LETTER);
         awaitEvents(compensated, MessageIncidentEvent.Kind.TIMED_OUT, MessageIncidentEvent.Kind.COMPENSATED);
-        assertThat(log.getOut()).contains("has given up a message to child @entity/hasty/compensated");
+        awaitEvents(second, MessageIncidentEvent.Kind.TIMED_OUT, MessageIncidentEvent.Kind.DEAD_LETTER);
+        assertThat(log.getOut()).contains("hasty/dead has become a dead letter",
+                "hasty/second has become a dead letter", "has given up a message to child @entity/hasty/compensated");
         JsonNode row = find(this.members.getLast(), "state=dead&id=@entity/hasty/dead", dead);
         assertThat(row.path("errorSummary").asString()).contains("its timeout of 1000 ms");
         assertThat(this.members.getLast().get(HUB + "/messages?state=dead&id=@entity/hasty/other").list("messages"))
             .isEmpty();
+    }
+
+    @Test
+    void everyMemberKnowsTheLastMoveOfAnEntity() {
+        String key = "@entity/hasty/moved";
+        this.hub.entity(HastyApi.class, "moved").touch();
+        MemberId from = this.hub.find(key).orElseThrow().active().orElseThrow().member();
+        MemberId to = this.hub.members()
+            .stream()
+            .map(Member::id)
+            .filter((id) -> !id.equals(from))
+            .findFirst()
+            .orElseThrow();
+        this.hub.move(key, to).join();
+        this.members.forEach((member) -> await().untilAsserted(
+                () -> assertThat(member.get(HUB + "/moves?id=" + key).body().path("rangeMove").path("to").asString(""))
+                    .isEqualTo(to.value())));
     }
 
     interface ChatApi {
@@ -166,6 +203,8 @@ class MessageCausesClusterTest {
     interface HastyApi {
 
         void hang() throws InterruptedException;
+
+        void touch();
 
     }
 
@@ -187,6 +226,10 @@ class MessageCausesClusterTest {
 
     @HubEntity(value = "hasty", idleTimeout = "10m")
     static class Hasty implements HastyApi {
+
+        @Override
+        public void touch() {
+        }
 
         @Override
         public void hang() throws InterruptedException {

@@ -24,7 +24,7 @@ class MessageWaitTest {
 
     private static StoredMessage message(String id, String sender, long dueAt, long retryAt, @Nullable String error) {
         return new StoredMessage(id, id, sender, new StoredMessage.Invocation("child", "work()", "[]"), null, "{}", 1,
-                dueAt, StoredMessage.Status.PENDING, 0, error, Lane.NONE, retryAt);
+                dueAt, StoredMessage.Status.PENDING, 0, error, Lane.NONE, retryAt, null);
     }
 
     private static MessageWait explain(StoredMessage message, StoredMessage... front) {
@@ -37,12 +37,12 @@ class MessageWaitTest {
             .isEqualTo(Cause.READY);
         assertThat(explain(this.due, message("first", "sender", 0, 0, null), this.due).blockedBy()).isEqualTo("first");
         assertThat(explain(this.due, this.due, message("later", "sender", 0, 2000, null)))
-            .isEqualTo(new MessageWait(Cause.EARLIER_MESSAGE, Instant.ofEpochMilli(2000), "later", null, null));
+            .isEqualTo(new MessageWait(Cause.EARLIER_MESSAGE, Instant.ofEpochMilli(2000), "later", null, null, false));
     }
 
     @Test
-    void aMessageBeyondTheFrontIsNotClaimedToBeReady() {
-        assertThat(explain(this.due, message("first", "other", 0, 0, null)).cause()).isEqualTo(Cause.UNKNOWN);
+    void aMessageThatHasLeftItsInboxIsNotClaimedToBeReady() {
+        assertThat(explain(this.due, message("first", "other", 0, 0, null)).cause()).isEqualTo(Cause.ENDED);
     }
 
     @ParameterizedTest
@@ -67,8 +67,8 @@ class MessageWaitTest {
     void aNoteExpiresWhenAnEarlierVersionStoresAnotherError() {
         AttemptNote note = new AttemptNote(Cause.RELEASE, "text");
         StoredMessage failed = message("id", "sender", 0, 2000, "current");
-        assertThat(explain(note.addTo(failed, "current")).cause()).isEqualTo(Cause.RELEASE);
-        assertThat(explain(note.addTo(failed, "earlier")).cause()).isEqualTo(Cause.RETRY);
+        assertThat(explain(failed.withNote(note.encode(0, 2000))).cause()).isEqualTo(Cause.RELEASE);
+        assertThat(explain(failed.withNote(note.encode(0, 500))).cause()).isEqualTo(Cause.RETRY);
     }
 
     private record Given(@Nullable String running, @Nullable MessagePause pause, List<StoredMessage> front,

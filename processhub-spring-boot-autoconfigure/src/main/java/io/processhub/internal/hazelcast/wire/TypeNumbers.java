@@ -47,7 +47,7 @@ final class TypeNumbers {
                     EntityMessage.EntityChanges.class),
             70,
             List.of(LimitMessage.Hints.class, LimitMessage.TurnOffer.class, LimitMessage.TurnReport.class,
-                    LimitMessage.Activity.class),
+                    LimitMessage.Activity.class, LimitMessage.Inquiry.class),
             100,
             List.of(ChildError.AlreadyExists.class, ChildError.Duplicate.class, ChildError.NotFound.class,
                     ChildError.UnknownType.class, ChildError.InvalidArgs.class, ChildError.TimedOut.class,

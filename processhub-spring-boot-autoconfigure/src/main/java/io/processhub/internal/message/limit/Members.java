@@ -22,6 +22,11 @@ public record Members(MemberId self, View view, Cluster cluster, ConnectionPress
 
         List<Member> members();
 
+        /** Return the members including this one, even if it only calls. */
+        default List<Member> membersWithSelf() {
+            return members();
+        }
+
         /** Return whether every node has introduced its member. */
         boolean knowsAllNodes();
 

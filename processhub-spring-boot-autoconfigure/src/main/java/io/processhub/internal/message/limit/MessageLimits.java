@@ -118,7 +118,7 @@ public final class MessageLimits {
         }
     }
 
-    /** Return whether another member exchanges {@link LimitMessage.Activity}. */
+    /** Return whether another member responds to a {@link LimitMessage.Inquiry}. */
     public boolean reportsActivity(MemberId member) {
         return this.reporting.contains(member);
     }

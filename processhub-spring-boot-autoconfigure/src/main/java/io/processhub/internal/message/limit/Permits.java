@@ -2,6 +2,7 @@ package io.processhub.internal.message.limit;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
@@ -101,19 +102,21 @@ public final class Permits {
     /**
      * Return whether the places that a message needs are taken, or a rate is pacing its
      * predecessors. This method blocks.
+     * @param known the results for the tables that have been read already
      */
-    public boolean isOccupied(Limit limit, String groupKey, Priority priority) {
-        for (Quota quota : Quota.of(limit, groupKey, priority).reversed()) {
-            if (quota.allowance().isLimited()) {
-                var usages = LimitShare.decode(this.texts.get(keyOf(limit.name(), quota.scope()))).values();
-                int places = quota.allowance().maxConcurrent();
-                if ((places > 0 && usages.stream().mapToInt(LimitShare.Usage::running).sum() >= places)
-                        || usages.stream().anyMatch((usage) -> usage.recent() > 0)) {
-                    return true;
-                }
-            }
-        }
-        return false;
+    public boolean isOccupied(Limit limit, String groupKey, Priority priority, Map<String, Boolean> known) {
+        return Quota.of(limit, groupKey, priority)
+            .reversed()
+            .stream()
+            .anyMatch((quota) -> quota.allowance().isLimited() && known
+                .computeIfAbsent(keyOf(limit.name(), quota.scope()), (key) -> isOccupied(key, quota.allowance())));
+    }
+
+    private boolean isOccupied(String key, Allowance allowance) {
+        Collection<LimitShare.Usage> usages = LimitShare.decode(this.texts.get(key)).values();
+        int places = allowance.maxConcurrent();
+        return (places > 0 && usages.stream().mapToInt(LimitShare.Usage::running).sum() >= places)
+                || usages.stream().anyMatch((usage) -> usage.recent() > 0);
     }
 
     synchronized void close() {

@@ -77,6 +77,14 @@ final class JdbcMessageStore implements MessageStore {
 
     private static final List<String> COLUMNS_AND_SEQUENCE = Stream.concat(COLUMNS.stream(), Stream.of("seq")).toList();
 
+    private static final List<String> COLUMNS_AND_NOTE = Stream.concat(COLUMNS.stream(), Stream.of("last_attempt"))
+        .toList();
+
+    /** How many failed messages of each status are searched without their index. */
+    private static final int MAX_UNINDEXED = 1000;
+
+    private static final Duration FORMAT_CHECK = Duration.ofSeconds(30);
+
     private static final String STARTED = "STARTED";
 
     private static final String INTERRUPT = "INTERRUPT";
@@ -118,6 +126,11 @@ final class JdbcMessageStore implements MessageStore {
     private final AtomicReference<@Nullable InboxQueries> queries = new AtomicReference<>();
 
     private volatile long namesPurgedAt = Time.nanos();
+
+    /** Whether the table has the column and the index of {@code failure-*.sql}. */
+    private volatile boolean upgraded;
+
+    private volatile long nextFormatCheck = Time.nanos();
 
     private record InboxRead(String inbox, long now) {
     }
@@ -168,6 +181,27 @@ final class JdbcMessageStore implements MessageStore {
     private InboxQueries queries(SqlSession session) {
         return Objects.requireNonNull(this.queries
             .updateAndGet((known) -> (known != null) ? known : session.dialect().inboxQueries(this.table)));
+    }
+
+    /** Notice an upgrade of the table. The session must be outside a transaction. */
+    void checkFormat(SqlSession session) throws SQLException {
+        if (!this.upgraded && Time.hasPassed(this.nextFormatCheck)) {
+            this.upgraded = session.dialect().hasColumn(session, List.of(this.table), "last_attempt");
+            this.nextFormatCheck = Time.after(FORMAT_CHECK);
+        }
+    }
+
+    private String noteColumn() {
+        return this.upgraded ? "last_attempt" : "null as last_attempt";
+    }
+
+    private String selectWithNote(SqlSession session) throws SQLException {
+        checkFormat(session);
+        return this.select.replace(" from ", ", " + noteColumn() + " from ");
+    }
+
+    private static StoredMessage readWithNote(ResultSet row) throws SQLException {
+        return read(row).withNote(row.getString("last_attempt"));
     }
 
     private String inbox(ChildKey receiver) {
@@ -254,10 +288,8 @@ final class JdbcMessageStore implements MessageStore {
                         + " compensation = null, last_error = null", STARTED, this.startedQueue)
                 : new Sql("status = 'DEAD', queue = ?, attempts = ?, last_error = ?", queue(Status.DEAD),
                         deadLetter.attempts(), text(deadLetter.error()));
-        boolean begun = session.update(new Sql(
-                "update " + session.dialect().byPrimaryKey(this.table)
-                        + " set inbox = null, retry_inbox = ?, retry_at = 0, poll_queue = null, ",
-                message.isNamed() ? text(null) : ownFailures(deadLetter))
+        boolean begun = session.update(new Sql("update " + session.dialect().byPrimaryKey(this.table)
+                + " set inbox = null, retry_inbox = null, retry_at = 0, poll_queue = null, ")
             .add(values)
             .add(" where slot = ? and id = ?", message.slot(), message.id())
             .add(andInInbox())) == 1;
@@ -367,7 +399,10 @@ final class JdbcMessageStore implements MessageStore {
 
     private void insert(SqlSession session, Collection<StoredMessage> messages) throws SQLException {
         for (List<StoredMessage> part : session.split(messages, StoredMessage::size)) {
-            Sql upsert = session.dialect().upsert(this.table, COLUMNS, part.stream().map(this::values).toList());
+            boolean noted = this.upgraded && part.stream().anyMatch((message) -> message.note() != null);
+            Sql upsert = session.dialect()
+                .upsert(this.table, noted ? COLUMNS_AND_NOTE : COLUMNS,
+                        part.stream().map((message) -> noted ? valuesAndNote(message) : values(message)).toList());
             // With its predecessor's number, a replacement would overtake other messages,
             // or a floor would hide it. Deleting first would lock a gap.
             boolean mayHaveReplaced = session.dialect().upsertMessages(session, upsert, part.size());
@@ -386,16 +421,13 @@ final class JdbcMessageStore implements MessageStore {
                 Sql.escapable(message.context()), message.sentAt(), message.dueAt(), message.status().name(),
                 message.attempts(), text(message.error()), this.hubId, queue(message.status()), message.readyAt(),
                 text(pending ? inbox(message.receiver()) : null), Lane.position(message.readyAt(), message.id()),
-                ownFailures(message), 0L, pending ? lane(message) : text(null));
+                text(null), 0L, pending ? lane(message) : text(null));
     }
 
-    /**
-     * An entity's failed message to itself stays in the index of failed attempts, where
-     * its deletion finds it. Without a retry time, it holds back no other message.
-     */
-    private Object ownFailures(StoredMessage message) {
-        boolean own = !message.sender().isEmpty() && message.sender().equals(message.call().receiver());
-        return text((own && message.status() != Status.PENDING) ? inbox(message.receiver()) : null);
+    private List<Object> valuesAndNote(StoredMessage message) {
+        List<Object> values = new ArrayList<>(values(message));
+        values.add(text(message.note()));
+        return values;
     }
 
     private static Object lane(StoredMessage message) {
@@ -414,7 +446,7 @@ final class JdbcMessageStore implements MessageStore {
                 new StoredMessage.Invocation(row.getString("receiver"), row.getString("method"), row.getString("args")),
                 row.getString("compensation"), row.getString("context"), row.getLong("sent_at"), row.getLong("due_at"),
                 Status.valueOf(row.getString("status")), row.getInt("attempts"), row.getString("last_error"),
-                Lane.parse(row.getString("poll_queue")), row.getLong("retry_at"));
+                Lane.parse(row.getString("poll_queue")), row.getLong("retry_at"), null);
     }
 
     /**
@@ -424,17 +456,22 @@ final class JdbcMessageStore implements MessageStore {
     void deleteOwn(SqlSession session, List<Map.Entry<ChildKey, ChildKey>> children) throws SQLException {
         List<String> slots = new ArrayList<>();
         for (List<Map.Entry<ChildKey, ChildKey>> part : session.split(children, (_) -> 0)) {
-            String from = "select slot from " + this.table;
-            slots.addAll(
-                    session.query(
-                            new Sql("")
-                                .each(part,
-                                        from + " where inbox = ? and sender = ? union all " + from
-                                                + " where retry_inbox = ? and retry_at = 0 and sender = ?",
-                                        " union all ",
-                                        (child) -> List.of(inbox(child.getKey()), child.getValue().value(),
-                                                inbox(child.getKey()), child.getValue().value())),
-                            (row) -> row.getString(1)));
+            Sql own = new Sql("").each(part,
+                    "select slot, receiver, sender from " + this.table + " where inbox = ? and sender = ?",
+                    " union all ", (child) -> List.of(inbox(child.getKey()), child.getValue().value()));
+            for (Status status : List.of(Status.DEAD, Status.COMPENSATED)) {
+                own.add(" union all select slot, receiver, sender from ")
+                    .add(failedTo(session, part.stream().map(Map.Entry::getKey).toList(), status))
+                    .add(" and sender = receiver");
+            }
+            // The columns' collation may ignore the case.
+            Set<List<String>> exact = part.stream()
+                .map((child) -> List.of(child.getKey().value(), child.getValue().value()))
+                .collect(Collectors.toSet());
+            session.query(own, (row) -> Map.entry(row.getString(1), List.of(row.getString(2), row.getString(3))))
+                .stream()
+                .filter((row) -> exact.contains(row.getValue()))
+                .forEach((row) -> slots.add(row.getKey()));
         }
         for (List<String> part : session.split(slots, (_) -> 0)) {
             session.update(delete(session, part));
@@ -785,9 +822,11 @@ final class JdbcMessageStore implements MessageStore {
     public void retryAt(StoredMessage message, long time, int attempts, String error) {
         Sql update = new Sql(
                 "update " + this.table
-                        + " set retry_inbox = ?, retry_at = ?, poll_at = ?, attempts = ?, last_error = ?, context = ?",
-                inbox(message.receiver()), time, Lane.position(time, message.id()), attempts, text(error),
-                Sql.escapable(message.context()));
+                        + " set retry_inbox = ?, retry_at = ?, poll_at = ?, attempts = ?, last_error = ?",
+                inbox(message.receiver()), time, Lane.position(time, message.id()), attempts, text(error));
+        if (this.upgraded) {
+            update.add(", last_attempt = ?", text(message.note()));
+        }
         Sql record = new Sql("").add(update)
             .add(" where slot = ? and id = ?", message.slot(), message.id())
             .add(andInInbox());
@@ -876,35 +915,45 @@ final class JdbcMessageStore implements MessageStore {
         long[] position = (after != null) ? Stream.of(after.split("-", 2)).mapToLong(Long::parseLong).toArray()
                 : new long[] { Long.MIN_VALUE, 0 };
         return this.executor.execute((session) -> query(session,
-                new Sql(this.select + " where queue = ?", queue(status))
+                new Sql(selectWithNote(session) + " where queue = ?", queue(status))
                     .add(pageAfter(session, position[0], position[1], limit)),
-                (row) -> Map.entry(row.getLong("ready_at") + "-" + row.getLong("seq"), read(row))));
+                (row) -> Map.entry(row.getLong("ready_at") + "-" + row.getLong("seq"), readWithNote(row))));
     }
 
     @Override
     public List<StoredMessage> listTo(ChildKey receiver, Status status, int limit) {
         return this.executor
-            .execute(
-                    (session) -> (status != Status.PENDING) ? failedTo(session, receiver, status, limit)
-                            : query(session,
-                                    new Sql(this.select + " where inbox = ? order by inbox, due_at, seq"
-                                            + session.dialect().limit(limit), inbox(receiver)),
-                                    JdbcMessageStore::read));
+            .execute((session) -> (status != Status.PENDING) ? listFailed(session, receiver, status, limit)
+                    : query(session,
+                            new Sql(selectWithNote(session) + " where inbox = ? order by inbox, due_at, seq"
+                                    + session.dialect().limit(limit), inbox(receiver)),
+                            JdbcMessageStore::readWithNote));
     }
 
-    private List<StoredMessage> failedTo(SqlSession session, ChildKey receiver, Status status, int limit)
+    /** Return a table and a condition. A partial index needs the status as a literal. */
+    private Sql failedTo(SqlSession session, List<ChildKey> receivers, Status status) {
+        Sql rows = this.upgraded
+                ? new Sql(this.table + " where hub_id = ? and status = '" + status + "' and ", this.hubId)
+                : new Sql("(select slot, receiver, sender, ready_at from " + this.table
+                        + " where queue = ? order by queue desc, ready_at desc" + session.dialect().limit(MAX_UNINDEXED)
+                        + ") latest where ", queue(status));
+        return rows.in("receiver", receivers.stream().map(ChildKey::value).toList());
+    }
+
+    private List<StoredMessage> listFailed(SqlSession session, ChildKey receiver, Status status, int limit)
             throws SQLException {
+        String from = selectWithNote(session);
         List<String> slots = query(session,
-                new Sql("select slot from (select slot, receiver, ready_at from " + this.table
-                        + " where queue = ? order by queue desc, ready_at desc"
-                        + session.dialect().limit(Backlog.MAX_COUNT)
-                        + ") latest where receiver = ? order by ready_at desc" + session.dialect().limit(limit),
-                        queue(status), receiver.value()),
+                new Sql("select slot from ").add(failedTo(session, List.of(receiver), status))
+                    .add(" order by ready_at desc" + session.dialect().limit(limit)),
                 (row) -> row.getString(1));
         List<StoredMessage> found = new ArrayList<>();
         for (List<String> part : session.split(slots, (_) -> 0)) {
-            found.addAll(query(session, new Sql(this.select + " where status = ? and ", status.name()).in("slot", part),
-                    JdbcMessageStore::read));
+            // With a plain condition, the database might scan the index of failed
+            // messages.
+            found.addAll(
+                    query(session, new Sql(from + " where concat(status, '') = ? and ", status.name()).in("slot", part),
+                            JdbcMessageStore::readWithNote));
         }
         // The column's collation may ignore the case.
         found.removeIf((message) -> !message.receiver().equals(receiver));
@@ -914,7 +963,7 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public List<StoredMessage> frontsOf(List<ChildKey> receivers, long now, int limit) {
-        String from = "(select seq, slot, id, sender, receiver, sent_at, due_at, retry_at from " + this.table;
+        String from = "(" + selectOutline("");
         return this.executor.execute((session) -> {
             String end = session.dialect().limit(limit) + ")";
             String first = from + " where inbox = ? and due_at between ? and ? order by inbox, due_at, seq" + end;
@@ -925,29 +974,91 @@ final class JdbcMessageStore implements MessageStore {
                 List<String> inboxes = receivers.stream().skip(i).limit(FRONTS_PER_QUERY).map(this::inbox).toList();
                 Sql sql = new Sql("").each(inboxes, all, " union all ",
                         (name) -> List.of(name, 0L, 0L, name, 1L, now, name, now));
-                query(session, sql, (row) -> Map.entry(row.getLong("seq"), readWithoutContents(row)))
-                    .forEach((row) -> bySequence.put(row.getKey(), row.getValue()));
+                query(session, sql, JdbcMessageStore::readOutline)
+                    .forEach((row) -> bySequence.put(row.sequence(), row.message()));
             }
             return List.copyOf(bySequence.values());
         });
     }
 
-    private static StoredMessage readWithoutContents(ResultSet row) throws SQLException {
-        return new StoredMessage(row.getString("slot"), row.getString("id"), row.getString("sender"),
-                new StoredMessage.Invocation(row.getString("receiver"), "", ""), null, "", row.getLong("sent_at"),
-                row.getLong("due_at"), Status.PENDING, 0, null, Lane.NONE, row.getLong("retry_at"));
+    @Override
+    public List<StoredMessage> frontsOfSenders(List<StoredMessage> messages, long now) {
+        Sql sql = new Sql("select * from ("
+                + selectOutline(
+                        ", row_number() over (partition by sender, least(due_at, 1) order by due_at, seq) as place")
+                + " where inbox = ? and due_at <= ? and ", inbox(messages.getFirst().receiver()), now)
+            .in("sender", messages.stream().map(StoredMessage::sender).distinct().toList())
+            .add(") ranked where place = 1 or retry_at > ? or ", now)
+            .in("id", messages.stream().map(StoredMessage::id).toList())
+            .add(" order by seq");
+        return query(sql, (row) -> readOutline(row).message());
     }
 
     @Override
-    public void updateContext(StoredMessage deadLetter) {
-        this.executor.execute((session) -> session
-            .update(new Sql("update " + this.table + " set context = ? where slot = ? and status = 'DEAD'",
-                    Sql.escapable(deadLetter.context()), deadLetter.slot())));
+    public List<Outline> outlineDue(long now, @Nullable Outline after, int limit) {
+        return this.executor.execute((session) -> {
+            Sql page = (after != null) ? pageAfter(session, after.message().readyAt(), after.sequence(), limit)
+                    : pageAfter(session, queries(session).startOf(session, queue(Status.PENDING), now), 0, limit);
+            return query(session, dueOutlines(now).add(page), JdbcMessageStore::readOutline);
+        });
+    }
+
+    @Override
+    public List<Outline> outlineLatest(long now, int limit) {
+        return this.executor.execute((session) -> query(session,
+                dueOutlines(now).add(" order by queue desc, ready_at desc, seq desc" + session.dialect().limit(limit)),
+                JdbcMessageStore::readOutline));
+    }
+
+    private Sql dueOutlines(long now) {
+        return new Sql(selectOutline("") + " where queue = ? and ready_at <= ?", queue(Status.PENDING), now);
+    }
+
+    @Override
+    public List<StoredMessage> refresh(List<StoredMessage> messages) {
+        return this.executor.execute((session) -> {
+            List<StoredMessage> found = new ArrayList<>();
+            for (List<StoredMessage> part : session.split(messages, (_) -> 0)) {
+                found.addAll(query(session,
+                        new Sql(selectOutline("") + " where ")
+                            .in("slot", part.stream().map(StoredMessage::slot).toList())
+                            .add(" and ")
+                            .in("id", part.stream().map(StoredMessage::id).toList())
+                            .add(andInInbox()),
+                        (row) -> readOutline(row).message()));
+            }
+            return found;
+        });
+    }
+
+    /** A row without a lane has its group only in its context. */
+    private String selectOutline(String more) {
+        return "select seq, slot, id, sender, receiver, sent_at, due_at, attempts, retry_at, poll_queue, "
+                + noteColumn() + ", case when poll_queue >= '" + Lane.FIRST_LETTER
+                + "' then '' else context end as entries" + more + " from " + this.table;
+    }
+
+    private static Outline readOutline(ResultSet row) throws SQLException {
+        return new Outline(new StoredMessage(row.getString("slot"), row.getString("id"), row.getString("sender"),
+                new StoredMessage.Invocation(row.getString("receiver"), "", ""), null, row.getString("entries"),
+                row.getLong("sent_at"), row.getLong("due_at"), Status.PENDING, row.getInt("attempts"), null,
+                Lane.parse(row.getString("poll_queue")), row.getLong("retry_at"), row.getString("last_attempt")),
+                row.getLong("seq"));
+    }
+
+    @Override
+    public void updateNote(StoredMessage deadLetter) {
+        if (this.upgraded) {
+            this.executor.execute((session) -> session
+                .update(new Sql("update " + this.table + " set last_attempt = ? where slot = ? and id = ?",
+                        text(deadLetter.note()), deadLetter.slot(), deadLetter.id())));
+        }
     }
 
     @Override
     public Backlog backlog(long now) {
         return this.executor.execute((session) -> {
+            checkFormat(session);
             String oldest = "(select ready_at from " + this.table
                     + " where queue = ? and ready_at between ? and ? order by queue, ready_at"
                     + session.dialect().limit(Backlog.MAX_COUNT) + ")";

@@ -121,8 +121,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public boolean checkInstalled() {
         if (!isInstalled()) {
-            this.executor
-                .execute((session) -> session.dialect().hasLastColumn(session, this.tables) && locate(session));
+            this.executor.execute(
+                    (session) -> session.dialect().hasColumn(session, this.tables, "written_at") && locate(session));
         }
         return isInstalled();
     }
@@ -132,6 +132,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
                 : session.query(session.dialect().schemaOf(this.entities.name()), (row) -> row.getString(1)).getFirst()
                         + ".";
         this.matcher.identifyHub(session);
+        this.messages.checkFormat(session);
         this.qualifier = new ConcurrentLruCache<String, String>(64, (sql) -> qualify(sql, schema))::get;
         return true;
     }

@@ -29,7 +29,7 @@ class SchemaScriptTest {
     void theCompleteScriptConsistsOfAllParts(String vendor) throws IOException {
         StringBuilder expected = new StringBuilder(
                 "-- Creates all ProcessHub tables, or adds what an earlier version lacks. It can be run repeatedly.\n");
-        for (String part : List.of("schema", "arbiter", "member", "entity", "transaction")) {
+        for (String part : List.of("schema", "arbiter", "member", "entity", "transaction", "failure")) {
             Path file = RESOURCES.resolve("durability/" + part + "-" + vendor.replace("mariadb", "mysql") + ".sql");
             expected.append('\n').append(Files.readString(file).replaceAll("-- Run .* first\\.\n", ""));
         }
@@ -78,7 +78,8 @@ class SchemaScriptTest {
                     -- Even with "if not exists", the statements need privileges and cause warnings.
                     if (select bool_and(to_regclass(name) is not null) from unnest(array[
                 %s]) name)
-                        and exists (select from pg_attribute where attrelid = to_regclass('PROCESSHUB_ENTITY') and attname = 'written_at') then
+                        and exists (select from pg_attribute where attrelid = to_regclass('PROCESSHUB_ENTITY') and attname = 'written_at')
+                        and exists (select from pg_attribute where attrelid = to_regclass('PROCESSHUB_MESSAGE') and attname = 'last_attempt') then
                         return;
                     end if;
                     -- New tables in an earlier schema of the path would hide the existing ones.

@@ -17,7 +17,7 @@ import org.springframework.jdbc.datasource.init.DatabasePopulator;
 
 /**
  * What differs between the database products and their drivers. To support another
- * database, implement this interface, add its five {@link #script scripts}, and register
+ * database, implement this interface, add its six {@link #script scripts}, and register
  * it in {@link Dialects}. {@code SchemaScriptTest} generates the scripts for migration
  * tools. The default methods suit a database without special needs.
  * <p>
@@ -163,8 +163,8 @@ public interface Dialect {
 
     /**
      * Return the name of a script in {@code io/processhub/durability}.
-     * @param part {@code schema}, {@code arbiter}, {@code member}, {@code entity} or
-     * {@code transaction}
+     * @param part {@code schema}, {@code arbiter}, {@code member}, {@code entity},
+     * {@code transaction} or {@code failure}
      */
     default String script(String part) {
         return part + "-" + vendor() + ".sql";
@@ -186,12 +186,12 @@ public interface Dialect {
     Sql schemaOf(String table);
 
     /**
-     * Return whether some tables exist, and the first has the column that is added last.
+     * Return whether some tables exist, and the first has a column.
      */
-    default boolean hasLastColumn(SqlSession session, List<String> tables) throws SQLException {
+    default boolean hasColumn(SqlSession session, List<String> tables, String column) throws SQLException {
         try {
             // A new entity table may have the column before the other tables exist.
-            return !session.exists(new Sql("select written_at from " + String.join(", ", tables) + " where 1 = 0"));
+            return !session.exists(new Sql("select " + column + " from " + String.join(", ", tables) + " where 1 = 0"));
         }
         catch (SQLSyntaxErrorException ex) {
             return false;

@@ -153,7 +153,7 @@ class MySqlDialect implements Dialect {
     /** A script has no error handler, and the connection is pooled. */
     @Override
     public void resetAfterFailure(Connection connection, String part) throws SQLException {
-        if (part.equals("transaction")) {
+        if (part.equals("transaction") || part.equals("failure")) {
             Sql.execute(connection, "set session lock_wait_timeout = cast(coalesce(@processhub_lock_wait,"
                     + " @@session.lock_wait_timeout) as unsigned), @processhub_lock_wait = null");
         }

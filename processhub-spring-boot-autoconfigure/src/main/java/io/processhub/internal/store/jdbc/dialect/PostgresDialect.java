@@ -124,10 +124,10 @@ final class PostgresDialect implements Dialect {
 
     /** A query of a missing column would cause an error in the server's log. */
     @Override
-    public boolean hasLastColumn(SqlSession session, List<String> tables) throws SQLException {
+    public boolean hasColumn(SqlSession session, List<String> tables, String column) throws SQLException {
         return session
-            .exists(new Sql("select 1 from pg_attribute where attrelid = to_regclass(?) and attname = 'written_at'",
-                    tables.getFirst()));
+            .exists(new Sql("select 1 from pg_attribute where attrelid = to_regclass(?) and attname = ?::name",
+                    tables.getFirst(), column));
     }
 
     @Override
