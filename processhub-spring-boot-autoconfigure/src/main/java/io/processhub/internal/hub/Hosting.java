@@ -80,8 +80,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                 new Receivers(locator, this, this.calls), member.background(),
                 new Members(member.id(), this, setup.cluster(), setup.execution().connections()),
                 new MessageIncidents(setup.listener()::messageIncident));
-        this.sender = new MessageSender(setup.hubId(), this.delivery, setup.states(), setup.types().json(),
-                setup.observer());
+        this.sender = this.delivery.createSender(setup.hubId(), setup.types().json(), setup.observer());
         this.threads = new ChildThreads(createHost(monitor, calling.progress()), member.scheduler(),
                 locator::isClaimed);
         this.drain = new Drain(setup.hubId(), member.id(), member.view().records(), this.threads, this.runningWork,

@@ -90,7 +90,7 @@ final class PeriodicWork {
                 (key) -> calling.calls().call(key, Reactivation.ACTIVATE, new Object[0], ChildClient.TIMEOUT),
                 (key) -> member.locator().pollsFor(key) && !hosting.delivery().erasures().holds(key),
                 member.background(), setup.types(), setup.states());
-        this.messages = new MessagePoller(hosting.delivery(), member.locator()::pollsFor);
+        this.messages = hosting.delivery().createPoller(member.locator()::pollsFor);
         this.progress = new WorkProgress(member, hosting.delivery().stalls(), this.host.timers(), this.entities);
         this.states = new StateMaintenance(hosting.threads(), hosting.ranges(), hosting.checkpoints(), setup.types(),
                 setup.cluster()::isMerging,

@@ -36,7 +36,7 @@ final class CallerTransaction implements TransactionSynchronization {
 
     private final Withdrawals withdrawals = new Withdrawals();
 
-    private final MessageDelivery delivery;
+    private final MessageCommits commits;
 
     private final TransactionalStore.SharedTransaction shared;
 
@@ -45,26 +45,26 @@ final class CallerTransaction implements TransactionSynchronization {
 
     private boolean committed;
 
-    private CallerTransaction(MessageDelivery delivery, TransactionalStore.SharedTransaction shared) {
-        this.delivery = delivery;
+    private CallerTransaction(MessageCommits commits, TransactionalStore.SharedTransaction shared) {
+        this.commits = commits;
         this.shared = shared;
     }
 
     /** Apply a change in the current transaction, or commit it if there is none. */
-    static void add(MessageChange change, MessageDelivery delivery) {
+    static void add(MessageChange change, MessageCommits commits) {
         List<ConnectionHolder> connections = connections();
         if (connections == null) {
-            delivery.commit(List.of(change));
+            commits.commit(List.of(change));
             UnitOfWork.committedOnThisThread();
             return;
         }
-        CallerTransaction transaction = current(delivery, connections);
+        CallerTransaction transaction = current(commits, connections);
         transaction.shared.add(change);
         transaction.late = true;
         transaction.withdrawals.addFor(change);
         if (change instanceof MessageChange.Send(StoredMessage message) && message.dueAt() <= message.sentAt()
                 && transaction.notices.size() < MAX_NOTIFIED.get()) {
-            MessageCommits.Notice notice = delivery.commits().noticeOf(message);
+            MessageCommits.Notice notice = commits.noticeOf(message);
             transaction.notices.putIfAbsent(notice.subject(), notice);
         }
     }
@@ -97,11 +97,11 @@ final class CallerTransaction implements TransactionSynchronization {
         }
     }
 
-    private static CallerTransaction current(MessageDelivery delivery, List<ConnectionHolder> connections) {
+    private static CallerTransaction current(MessageCommits commits, List<ConnectionHolder> connections) {
         boolean synchronizes = TransactionSynchronizationManager.isSynchronizationActive();
         for (TransactionSynchronization known : synchronizes ? TransactionSynchronizationManager.getSynchronizations()
                 : List.<TransactionSynchronization>of()) {
-            if (known instanceof CallerTransaction joined && joined.delivery == delivery) {
+            if (known instanceof CallerTransaction joined && joined.commits == commits) {
                 return joined;
             }
         }
@@ -109,9 +109,9 @@ final class CallerTransaction implements TransactionSynchronization {
         // Of several connections, the one that an untracked transaction commits is
         // unknown.
         TransactionalStore.SharedTransaction shared = (!readOnly && connections.size() == 1)
-                ? delivery.requireDatabase().join(connections.getFirst().getConnection()) : null;
+                ? commits.requireDatabase().join(connections.getFirst().getConnection()) : null;
         if (shared != null) {
-            CallerTransaction joined = new CallerTransaction(delivery, shared);
+            CallerTransaction joined = new CallerTransaction(commits, shared);
             if (synchronizes) {
                 TransactionSynchronizationManager.registerSynchronization(joined);
             }
@@ -140,8 +140,8 @@ final class CallerTransaction implements TransactionSynchronization {
             if (this.late || joinedEnded) {
                 this.shared.commitLateChanges();
             }
-            this.withdrawals.take().forEach(this.delivery.cancellations()::announce);
-            this.notices.values().forEach(this.delivery.commits()::announce);
+            this.withdrawals.take().forEach(this.commits.cancellations()::announce);
+            this.notices.values().forEach(this.commits::announce);
         }
         else {
             // Closes a connection to a former primary.

@@ -73,6 +73,10 @@ final class MessageCommits implements MessageOutbox {
         return this.settings.store().database();
     }
 
+    TransactionalStore requireDatabase() {
+        return requireDatabase(this.settings);
+    }
+
     static TransactionalStore requireDatabase(StateSettings settings) {
         TransactionalStore database = settings.store().database();
         if (database == null || !database.checkInstalled()) {

@@ -16,6 +16,7 @@ import io.processhub.ChildKey;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.ChildMailbox;
+import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.mailbox.MessageAttempt.Outcome;
 import io.processhub.internal.mailbox.MessageAttempt.Verdict;
 import io.processhub.internal.message.MessageAttempts.Attempted;
@@ -123,8 +124,13 @@ public final class MessageDelivery {
                 (receiver) -> withConnection(() -> requireDatabase().messages().countDue(receiver, now(), limit)));
     }
 
-    ReceiverQueue queue() {
-        return this.queue;
+    public MessagePoller createPoller(Predicate<ChildKey> responsible) {
+        return new MessagePoller(this.commits, this.inboxes, this.limits, this.queue, this.attempts, this.stalls,
+                this.backlogLimit, responsible);
+    }
+
+    public MessageSender createSender(String hubId, ValueJson json, ChildObserver observer) {
+        return new MessageSender(hubId, this.commits, this.backlogLimit, this.settings, json, observer);
     }
 
     public MessageLimits limits() {
@@ -175,16 +181,8 @@ public final class MessageDelivery {
         return this.inboxes.typeOf(receiver);
     }
 
-    MessageCommits commits() {
-        return this.commits;
-    }
-
-    Inboxes inboxes() {
+    private Inboxes inboxes() {
         return this.inboxes;
-    }
-
-    MessageAttempts attempts() {
-        return this.attempts;
     }
 
     public List<Job> jobs() {
@@ -205,10 +203,6 @@ public final class MessageDelivery {
     public void close() {
         this.limits.close();
         this.limitedTurns.close();
-    }
-
-    BacklogLimit backlogLimit() {
-        return this.backlogLimit;
     }
 
     public @Nullable TransactionalStore database() {

@@ -22,6 +22,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.message.limit.Census;
 import io.processhub.internal.message.limit.ClusterLimits;
 import io.processhub.internal.message.limit.Flow;
+import io.processhub.internal.message.limit.MessageLimits;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.Lane;
@@ -54,7 +55,19 @@ public final class MessagePoller implements DueWork.Source {
 
     private static final int POLLS_PER_CHECK = 5;
 
-    private final MessageDelivery delivery;
+    private final MessageCommits commits;
+
+    private final Inboxes inboxes;
+
+    private final MessageLimits limits;
+
+    private final ReceiverQueue queue;
+
+    private final MessageAttempts attempts;
+
+    private final MessageStalls stalls;
+
+    private final BacklogLimit backlogLimit;
 
     private final Predicate<ChildKey> responsible;
 
@@ -78,18 +91,26 @@ public final class MessagePoller implements DueWork.Source {
 
     private volatile Duration unpolled = Duration.ZERO;
 
-    public MessagePoller(MessageDelivery delivery, Predicate<ChildKey> responsible) {
-        this.delivery = delivery;
+    MessagePoller(MessageCommits commits, Inboxes inboxes, MessageLimits limits, ReceiverQueue queue,
+            MessageAttempts attempts, MessageStalls stalls, BacklogLimit backlogLimit,
+            Predicate<ChildKey> responsible) {
+        this.commits = commits;
+        this.inboxes = inboxes;
+        this.limits = limits;
+        this.queue = queue;
+        this.attempts = attempts;
+        this.stalls = stalls;
+        this.backlogLimit = backlogLimit;
         this.responsible = responsible;
-        this.census = delivery.limits().census();
+        this.census = limits.census();
     }
 
     /** Return the hub's backlog. It keeps aging while the database cannot be read. */
     public MessageStore.Backlog backlog() {
         MessageStore.Backlog known = this.backlog;
         return new MessageStore.Backlog(known.due(),
-                (known.due() > 0) ? known.age().plus(this.unpolled) : Duration.ZERO, known.dead(), Collections
-                    .max(List.of(this.delivery.stalls().overdue(), (known.due() > 0) ? this.unpolled : Duration.ZERO)));
+                (known.due() > 0) ? known.age().plus(this.unpolled) : Duration.ZERO, known.dead(),
+                Collections.max(List.of(this.stalls.overdue(), (known.due() > 0) ? this.unpolled : Duration.ZERO)));
     }
 
     @Override
@@ -99,16 +120,16 @@ public final class MessagePoller implements DueWork.Source {
 
     @Override
     public void poll() {
-        TransactionalStore database = Objects.requireNonNull(this.delivery.database());
+        TransactionalStore database = Objects.requireNonNull(this.commits.database());
         boolean check = this.polls++ % POLLS_PER_CHECK == 0 || !this.unpolled.isZero();
         if (!(check ? database.checkInstalled() : database.isInstalled())) {
             return;
         }
-        findReceivers(database.messages(), this.delivery.now());
+        findReceivers(database.messages(), this.inboxes.now());
         if (check) {
-            this.backlog = database.messages().backlog(this.delivery.now());
+            this.backlog = database.messages().backlog(this.inboxes.now());
             this.unpolled = Duration.ZERO;
-            this.delivery.stalls().measured(this.backlog.age());
+            this.stalls.measured(this.backlog.age());
         }
     }
 
@@ -137,10 +158,10 @@ public final class MessagePoller implements DueWork.Source {
     }
 
     private void findReceivers(MessageStore store, long now) {
-        this.delivery.attempts().logRepeatedFailures();
-        this.delivery.limits().startDispatchers();
+        this.attempts.logRepeatedFailures();
+        this.limits.startDispatchers();
         resume(store, now);
-        int turns = this.delivery.queue().takeTurnCount();
+        int turns = this.queue.takeTurnCount();
         if (!this.head.equals(Due.START)) {
             advanceSweep(store, now, turns);
         }
@@ -150,7 +171,7 @@ public final class MessagePoller implements DueWork.Source {
             boolean few = page == 0 && isFew(due);
             // A new dispatcher needs the lanes that the sweep has not reached yet.
             route(due, now, (all != null) ? all::add : (flow, _) -> this.census.addToSweep(flow, Census.Count.NONE))
-                .forEach(few ? this.delivery::deliver : this.delivery.queue()::addToBacklog);
+                .forEach(few ? this.queue::addFresh : this.queue::addToBacklog);
             this.head = (due.isEmpty() || few && this.head.equals(Due.START)) ? this.head : due.getLast();
             if (due.size() < PAGE.get()) {
                 break;
@@ -169,7 +190,7 @@ public final class MessagePoller implements DueWork.Source {
      * them.
      */
     private void resume(MessageStore store, long now) {
-        MessagePauses pauses = this.delivery.pauses();
+        MessagePauses pauses = this.inboxes.pauses();
         // Health and the dashboard show the last result.
         if (!pauses.known().isEmpty() || this.backlog.due() > 0) {
             pauses.current();
@@ -187,7 +208,7 @@ public final class MessagePoller implements DueWork.Source {
                 .map(MessageStore.InLane::receiver)
                 .distinct()
                 .filter(this.responsible)
-                .forEach(this.delivery.queue()::addToBacklog);
+                .forEach(this.queue::addToBacklog);
             this.paused.remove(flow);
         }
     }
@@ -199,7 +220,7 @@ public final class MessagePoller implements DueWork.Source {
             this.sweepEnd = this.sweep.equals(Due.START) ? now : this.sweepEnd;
             List<Due> due = findDue(store, this.sweepEnd, this.sweep);
             List<ChildKey> own = route(due, now, this.census::addToSweep);
-            own.forEach(this.delivery.queue()::addToBacklog);
+            own.forEach(this.queue::addToBacklog);
             this.head = (this.sweep.equals(Due.START) && isFew(due)) ? Due.START : this.head;
             this.sweep = (due.size() < PAGE.get()) ? Due.START : due.getLast();
 
@@ -222,19 +243,19 @@ public final class MessagePoller implements DueWork.Source {
     private List<ChildKey> route(List<Due> page, long now, BiConsumer<Flow, Census.Count> counter) {
         page.stream()
             .collect(Collectors.groupingBy(Due::receiver, Collectors.counting()))
-            .forEach(this.delivery.backlogLimit()::found);
-        ClusterLimits limits = this.delivery.limits().current();
+            .forEach(this.backlogLimit::found);
+        ClusterLimits current = this.limits.current();
         Map<String, List<Due>> limited = new HashMap<>();
         Set<ChildKey> others = new LinkedHashSet<>();
 
-        Supplier<Predicate<Flow>> held = SingletonSupplier.of(this.delivery.pauses()::check)::obtain;
+        Supplier<Predicate<Flow>> held = SingletonSupplier.of(this.inboxes.pauses()::check)::obtain;
         for (Due message : page) {
-            Flow flow = new Flow(this.delivery.typeOf(message.receiver()), message.lane());
+            Flow flow = new Flow(this.inboxes.typeOf(message.receiver()), message.lane());
             counter.accept(flow, new Census.Count(1, message.readyAt()));
             if (message.retryAt() > now) {
                 continue;
             }
-            LimitMessage.Limit limit = limits.byType().get(flow.type());
+            LimitMessage.Limit limit = current.byType().get(flow.type());
             if (limit != null) {
                 limited.computeIfAbsent(limit.name(), (_) -> new ArrayList<>()).add(message);
             }
@@ -245,7 +266,7 @@ public final class MessagePoller implements DueWork.Source {
                 this.paused.add(flow);
             }
         }
-        limited.forEach(this.delivery.limits()::found);
+        limited.forEach(this.limits::found);
         return others.stream().filter(this.responsible).toList();
     }
 

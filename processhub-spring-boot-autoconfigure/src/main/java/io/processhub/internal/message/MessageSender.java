@@ -29,8 +29,8 @@ import io.processhub.runtime.NotStoredException;
  * Adds messages to the current call or transaction, within the backlog limit.
  * Thread-safe.
  */
-public record MessageSender(String hubId, MessageDelivery delivery, StateSettings settings, ValueJson json,
-        ChildObserver observer) {
+public record MessageSender(String hubId, MessageCommits commits, BacklogLimit backlogLimit, StateSettings settings,
+        ValueJson json, ChildObserver observer) {
 
     /**
      * Outside a child, each thread is a sender, so that its messages keep their order.
@@ -40,7 +40,7 @@ public record MessageSender(String hubId, MessageDelivery delivery, StateSetting
     /** Send a message, and return its ID. */
     public String send(HubMessage message, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers) {
         EventLoops.warnIfBlocked(ProcessHubOperations.class, "send");
-        MessageStore store = this.delivery.requireDatabase().messages();
+        MessageStore store = this.commits.requireDatabase().messages();
         StateBinding child = UnitOfWork.currentChild();
         // A row distinguishes the starts of a child, so that a stop deletes only the
         // timers of its own start.
@@ -52,19 +52,19 @@ public record MessageSender(String hubId, MessageDelivery delivery, StateSetting
             .encode(message, sender, this.settings.entities().clock().instant(), (call) -> context(call, sender));
         requireEncodable(stored);
         requireRoom(stored);
-        add(new MessageChange.Send(this.delivery.commits().assignLane(stored, message.group(), message.priority())));
+        add(new MessageChange.Send(this.commits.assignLane(stored, message.group(), message.priority())));
         return stored.id();
     }
 
     public void cancel(ChildKey receiver, String name, boolean interrupt) {
         EventLoops.warnIfBlocked(ProcessHubOperations.class, "cancelMessage");
-        add(new MessageChange.Cancel(this.delivery.requireDatabase().messages().slotOf(receiver, name), interrupt));
+        add(new MessageChange.Cancel(this.commits.requireDatabase().messages().slotOf(receiver, name), interrupt));
     }
 
     private void add(MessageChange change) {
         ReactiveTransactions.requireNone();
-        if (!UnitOfWork.addToCurrent(change, this.delivery.commits())) {
-            CallerTransaction.add(change, this.delivery);
+        if (!UnitOfWork.addToCurrent(change, this.commits)) {
+            CallerTransaction.add(change, this.commits);
         }
     }
 
@@ -113,7 +113,7 @@ public record MessageSender(String hubId, MessageDelivery delivery, StateSetting
 
     private boolean admit(ChildKey receiver) {
         try {
-            return this.delivery.backlogLimit().admit(receiver);
+            return this.backlogLimit.admit(receiver);
         }
         catch (NotStoredException ex) {
             UnitOfWork call = UnitOfWork.current();
