@@ -23,6 +23,7 @@ const CAUSES = {
   LIMIT: "Waits for its turn",
   RECEIVER: "Waits for its receiver",
   RELEASE: "Waits for a release that supports it",
+  ERASURE: "Being erased",
   RUNNING: "Running",
   READY: "Ready to start",
   UNKNOWN: "Its member has not reported",

@@ -191,6 +191,7 @@ final class WaitAudit {
                 seen.blockedBy() != null && (blocker == null || blocker.sender().equals(seen.sender()));
             case LIMIT -> seen.receiver().startsWith("@entity/grouped/") || this.plan.has(Feature.LIMITED_MESSAGES)
                     || this.plan.has(Feature.GROUPED_MESSAGES);
+            case ERASURE -> this.plan.has(Feature.ERASURES);
             case TIME -> false;
             case RUNNING, RETRY, RECEIVER, RELEASE, ENDED, READY, UNKNOWN -> true;
         };
@@ -211,7 +212,7 @@ final class WaitAudit {
             case EARLIER_MESSAGE ->
                 blocker == null || seen.sender().equals(seen.receiver()) || precedes(blocker.work(), seen.work());
             case RELEASE -> false;
-            case TIME, POSTPONEMENT, PAUSE, LIMIT, RECEIVER, READY, UNKNOWN -> true;
+            case TIME, ERASURE, POSTPONEMENT, PAUSE, LIMIT, RECEIVER, READY, UNKNOWN -> true;
         };
     }
 

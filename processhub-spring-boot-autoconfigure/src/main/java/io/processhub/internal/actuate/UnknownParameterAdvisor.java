@@ -37,7 +37,7 @@ public record UnknownParameterAdvisor(Supplier<Dashboard> dashboard) implements 
             Map.entry("drain", Set.of("member")), Map.entry("weight", Set.of("member", "weight")),
             Map.entry("pause-moves", Set.of()), Map.entry("resume-moves", Set.of()), Map.entry("rebalance", Set.of()),
             Map.entry("reset-cluster-size", Set.of("members", "force")),
-            Map.entry("messages", Set.of("state", "type", "group", "search", "limit", "after")),
+            Map.entry("messages", Set.of("id", "state", "type", "group", "search", "limit", "after")),
             Map.entry("message-groups", Set.of("type", "limit")), Map.entry("message-pauses", Set.of()),
             Map.entry("pause-messages", Set.of("type", "limit", "group", "duration")),
             Map.entry("resume-messages", Set.of("type", "limit", "group")),

@@ -207,6 +207,11 @@ public final class MessageInspector {
         }
 
         @Override
+        public boolean isBeingErased() {
+            return MessageInspector.this.inboxes.erasures().holds(this.message);
+        }
+
+        @Override
         public @Nullable String occupiedLimit() {
             Limit own = this.limit;
             if (own == null || (this.status != null && this.message.id().equals(this.status.admitted()))) {

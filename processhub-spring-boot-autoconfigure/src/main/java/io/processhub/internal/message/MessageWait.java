@@ -26,6 +26,9 @@ public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullabl
 
         TIME, RETRY, POSTPONEMENT, PAUSE, EARLIER_MESSAGE, LIMIT, RECEIVER, RELEASE, RUNNING, ENDED,
 
+        /** An erasure holds the message back, and is about to remove it. */
+        ERASURE,
+
         /** Nothing is in the way. A message that stays ready is overdue. */
         READY,
 
@@ -59,6 +62,10 @@ public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullabl
 
         ReceiverState receiver();
 
+        default boolean isBeingErased() {
+            return false;
+        }
+
         /** Return the limit under which the message has to wait for its turn. */
         @Nullable String occupiedLimit();
 
@@ -85,7 +92,7 @@ public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullabl
             AttemptNote note = AttemptNote.find(message);
             return until((note != null) ? note.cause() : Cause.RETRY, message.retryAt());
         }
-        return ofDue(message, facts, now);
+        return facts.isBeingErased() ? plain(Cause.ERASURE) : ofDue(message, facts, now);
     }
 
     private static MessageWait ofDue(StoredMessage message, Facts facts, long now) {
