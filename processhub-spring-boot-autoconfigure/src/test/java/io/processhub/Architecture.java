@@ -91,8 +91,8 @@ final class Architecture {
         table.put("coordination", with(DECISIONS, "", "protocol", "quorum", "registry"));
         table.put("logging", List.of(""));
         table.put("runtime", List.of("", "protocol", "registry", "logging"));
-        table.put("store", List.of("", "protocol", "runtime", "json"));
         table.put("json", List.of(""));
+        table.put("store", List.of("", "protocol", "runtime", "json"));
         table.put("progress", List.of("", "protocol", "logging", "json"));
         table.put("monitor", List.of("", "protocol", "runtime"));
         table.put("chain", List.of("", "runtime", "monitor"));
