@@ -1,15 +1,20 @@
 package io.processhub.internal.erasure;
 
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
+import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.protocol.EntityKeys;
@@ -23,6 +28,7 @@ import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.KeyOwners;
 import io.processhub.internal.store.StateCopy;
 import io.processhub.internal.store.StateQueries;
+import io.processhub.internal.time.Time;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +55,8 @@ final class EntityEraser {
     private final Set<ChildKey> called = new HashSet<>();
 
     private long passivated;
+
+private int passes;
 
     EntityEraser(ErasureScope scope, @Nullable ErasureStore store, ErasureHost host, EntityMaintenance maintenance) {
         this.scope = scope;
@@ -86,9 +94,8 @@ final class EntityEraser {
                 .forEach((type) -> eraseRows(rows, this.scope.prefixIn(KeyOwners.PREFIX, type), pass));
         }
         for (String type : types) {
-            pass.add(this.maintenance.eraseRetentionPosition(type, this.host.texts(), this.scope::hasEntity) ? 1 : 0);
-        }
-    }
+            pass.add(this.maintenance.eraseRetentionPosition(type, this.host.texts(), this.scope::hasEntity) ? 1 : 0); }
+this.passes++; }
 
     private Set<String> definedTypes() {
         String given = this.scope.selector().type();
@@ -161,17 +168,42 @@ final class EntityEraser {
             this.host.requireChanges();
             pass.add(page.size());
             this.called.addAll(page);
-            try {
-                CompletableFuture.allOf(page.stream().map(this.host::delete).toArray(CompletableFuture[]::new)).join();
-            }
-            catch (CompletionException ex) {
-                pass.failed(Objects.requireNonNullElse(ex.getCause(), ex));
-            }
-            // This interrupts work that has blocked the call. It also waits for the
-            // deleted instances, which the next pass would otherwise activate again.
-            this.host.passivate(page);
-        }
-    }
+            long begin = Time.nanos();
+delete(page, pass);
+// Ending an instance takes about as many round trips as deleting its state.
+awaitEnd(page, Time.since(begin).multipliedBy(2).plusSeconds(this.passes + 1L));
+}
+}
+
+private void delete(List<ChildKey> entities, Pass pass) {
+Map<ChildKey, CompletableFuture<?>> calls = new LinkedHashMap<>();
+entities.forEach((entity) -> calls.put(entity, this.host.delete(entity)));
+for (CompletableFuture<?> call : calls.values()) {
+try {
+call.join();
+}
+catch (CompletionException ex) {
+pass.failed(Objects.requireNonNullElse(ex.getCause(), ex));
+if (ex.getCause() instanceof ChildCallException failure && (failure.reason() == ChildCallException.Reason.TIMED_OUT || failure.reason() == ChildCallException.Reason.OVERLOADED)) {
+// Interrupt the work that is in the way.
+this.host.passivate(calls.entrySet().stream().filter((other) -> other.getValue().state() != Future.State.SUCCESS).map(Map.Entry::getKey).toList());
+}
+}
+}
+}
+
+/**
+ * The next pass would activate an entity again by deleting an instance that is still
+ * ending. The wait is limited, because new traffic may have replaced that instance.
+ */
+private void awaitEnd(List<ChildKey> deleted, Duration timeout) {
+long end = Time.after(timeout);
+Set<ChildKey> active = this.host.findActive(deleted);
+while (!active.isEmpty() && !Time.hasPassed(end)) {
+Erasure.pause(this.scope.selector());
+active = this.host.findActive(active);
+}
+}
 
     private void eraseRows(ErasureStore rows, ChildKey entity, Pass pass) {
         List<EntityRow> found = rows.findEntity(entity);

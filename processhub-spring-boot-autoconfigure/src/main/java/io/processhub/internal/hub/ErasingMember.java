@@ -1,5 +1,6 @@
 package io.processhub.internal.hub;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -20,13 +21,15 @@ import io.processhub.internal.protocol.Withdrawal;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.runtime.WorkKind;
-import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildTypes;
 
 /** Connects an erasure to the parts of a running member. */
 record ErasingMember(HubRun run, ChildTypes types, Cluster cluster) implements ErasureHost {
 
     private static final WorkKind ERASURE = WorkKind.of("erasure", 4, 50);
+
+/** Outlasts an activation and a deletion on a slow database. */
+private static final Duration DELETE_TIMEOUT = Duration.ofMinutes(1);
 
     @Override
     public void requireChanges() {
@@ -101,7 +104,7 @@ record ErasingMember(HubRun run, ChildTypes types, Cluster cluster) implements E
             .background()
             .submit(ERASURE, EntityKeys.type(entity),
                     () -> this.run.calls()
-                        .call(entity, HubCommand.DELETE.signature(void.class), new Object[0], ChildClient.TIMEOUT)
+                        .call(entity, HubCommand.DELETE.signature(void.class), new Object[0], DELETE_TIMEOUT)
                         .thenApply((_) -> true));
     }
 
