@@ -260,9 +260,9 @@ public interface HubCallOperations {
      * <p>
      * A worker erases in batches, independently of the caller's transaction, until it
      * finds nothing more. Running work of a selected entity is interrupted if it does not
-     * end within about a minute. If another child is executing a selected message, the erasure cancels it
-     * and waits for it. No other selected message begins. A later call or message creates
-     * a new entity, so stop that traffic first.
+     * end within about a minute. If another child is executing a selected message, the
+     * erasure cancels it and waits for it. No other selected message begins. A later call
+     * or message creates a new entity, so stop that traffic first.
      * <p>
      * An erasure is not atomic. Repeat it if it fails or this member crashes.
      * @param selector what to erase

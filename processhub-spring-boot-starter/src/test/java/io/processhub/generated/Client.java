@@ -165,8 +165,16 @@ final class Client {
      * to three passes, each of which counts as a step.
      */
     void erase(Action erasure, String name) {
-        retry(run(erasure), this.run.bound().multipliedBy(3));
-        assertThat(audit().findRowsWith(name)).as("the rows of the erased %s", name).isEmpty();
+        Duration bound = this.run.bound().multipliedBy(3);
+        this.run.await(name + " is erased", bound, () -> {
+            retry(run(erasure), bound);
+            List<String> rows = audit().findRowsWith(name);
+            // Without a quorum, the manual requires a repetition after a partition.
+            if (plan().has(Plan.Setting.PRESET) || !plan().isDisruptive()) {
+                assertThat(rows).as("the rows of the erased %s", name).isEmpty();
+            }
+            return rows.isEmpty();
+        });
     }
 
     private String retry(Request request, Duration bound) {

@@ -56,7 +56,7 @@ final class EntityEraser {
 
     private long passivated;
 
-private int passes;
+    private int passes;
 
     EntityEraser(ErasureScope scope, @Nullable ErasureStore store, ErasureHost host, EntityMaintenance maintenance) {
         this.scope = scope;
@@ -94,8 +94,10 @@ private int passes;
                 .forEach((type) -> eraseRows(rows, this.scope.prefixIn(KeyOwners.PREFIX, type), pass));
         }
         for (String type : types) {
-            pass.add(this.maintenance.eraseRetentionPosition(type, this.host.texts(), this.scope::hasEntity) ? 1 : 0); }
-this.passes++; }
+            pass.add(this.maintenance.eraseRetentionPosition(type, this.host.texts(), this.scope::hasEntity) ? 1 : 0);
+        }
+        this.passes++;
+    }
 
     private Set<String> definedTypes() {
         String given = this.scope.selector().type();
@@ -169,41 +171,47 @@ this.passes++; }
             pass.add(page.size());
             this.called.addAll(page);
             long begin = Time.nanos();
-delete(page, pass);
-// Ending an instance takes about as many round trips as deleting its state.
-awaitEnd(page, Time.since(begin).multipliedBy(2).plusSeconds(this.passes + 1L));
-}
-}
+            delete(page, pass);
+            // Ending an instance takes about as many round trips as deleting its state.
+            awaitEnd(page, Time.since(begin).multipliedBy(2).plusSeconds(this.passes + 1L));
+        }
+    }
 
-private void delete(List<ChildKey> entities, Pass pass) {
-Map<ChildKey, CompletableFuture<?>> calls = new LinkedHashMap<>();
-entities.forEach((entity) -> calls.put(entity, this.host.delete(entity)));
-for (CompletableFuture<?> call : calls.values()) {
-try {
-call.join();
-}
-catch (CompletionException ex) {
-pass.failed(Objects.requireNonNullElse(ex.getCause(), ex));
-if (ex.getCause() instanceof ChildCallException failure && (failure.reason() == ChildCallException.Reason.TIMED_OUT || failure.reason() == ChildCallException.Reason.OVERLOADED)) {
-// Interrupt the work that is in the way.
-this.host.passivate(calls.entrySet().stream().filter((other) -> other.getValue().state() != Future.State.SUCCESS).map(Map.Entry::getKey).toList());
-}
-}
-}
-}
+    private void delete(List<ChildKey> entities, Pass pass) {
+        Map<ChildKey, CompletableFuture<?>> calls = new LinkedHashMap<>();
+        entities.forEach((entity) -> calls.put(entity, this.host.delete(entity)));
+        for (CompletableFuture<?> call : calls.values()) {
+            try {
+                call.join();
+            }
+            catch (CompletionException ex) {
+                pass.failed(Objects.requireNonNullElse(ex.getCause(), ex));
+                if (ex.getCause() instanceof ChildCallException failure
+                        && (failure.reason() == ChildCallException.Reason.TIMED_OUT
+                                || failure.reason() == ChildCallException.Reason.OVERLOADED)) {
+                    // Interrupt the work that is in the way.
+                    this.host.passivate(calls.entrySet()
+                        .stream()
+                        .filter((other) -> other.getValue().state() != Future.State.SUCCESS)
+                        .map(Map.Entry::getKey)
+                        .toList());
+                }
+            }
+        }
+    }
 
-/**
- * The next pass would activate an entity again by deleting an instance that is still
- * ending. The wait is limited, because new traffic may have replaced that instance.
- */
-private void awaitEnd(List<ChildKey> deleted, Duration timeout) {
-long end = Time.after(timeout);
-Set<ChildKey> active = this.host.findActive(deleted);
-while (!active.isEmpty() && !Time.hasPassed(end)) {
-Erasure.pause(this.scope.selector());
-active = this.host.findActive(active);
-}
-}
+    /**
+     * The next pass would activate an entity again by deleting an instance that is still
+     * ending. The wait is limited, because new traffic may have replaced that instance.
+     */
+    private void awaitEnd(List<ChildKey> deleted, Duration timeout) {
+        long end = Time.after(timeout);
+        Set<ChildKey> active = this.host.findActive(deleted);
+        while (!active.isEmpty() && !Time.hasPassed(end)) {
+            Erasure.pause(this.scope.selector());
+            active = this.host.findActive(active);
+        }
+    }
 
     private void eraseRows(ErasureStore rows, ChildKey entity, Pass pass) {
         List<EntityRow> found = rows.findEntity(entity);

@@ -28,8 +28,8 @@ record ErasingMember(HubRun run, ChildTypes types, Cluster cluster) implements E
 
     private static final WorkKind ERASURE = WorkKind.of("erasure", 4, 50);
 
-/** Outlasts an activation and a deletion on a slow database. */
-private static final Duration DELETE_TIMEOUT = Duration.ofMinutes(1);
+    /** Outlasts an activation and a deletion on a slow database. */
+    private static final Duration DELETE_TIMEOUT = Duration.ofMinutes(1);
 
     @Override
     public void requireChanges() {
