@@ -34,9 +34,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.postgresql.PGConnection;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -99,6 +102,23 @@ class InterruptedCodeClusterTest {
             await(each.name()).until(() -> each.child().inbox().isEmpty());
             assertThat(each.returns()).as(each.name()).hasValue(1);
         }
+    }
+
+    @Test
+    void connectionOfAReceiverWithATimeoutHasItsDriversInterfaces() {
+        var source = this.database.database();
+        DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
+        new TransactionManagerObserver(() -> null, () -> Duration.ofMinutes(1)).postProcessAfterInitialization(manager,
+                "unpooled");
+        TransactionTemplate transaction = new TransactionTemplate(manager);
+        CompletableFuture<Object> connection = new CompletableFuture<>();
+        Accounts.Script work = (_) -> transaction
+            .executeWithoutResult((_) -> connection.complete(DataSourceUtils.getConnection(source)));
+
+        this.cluster.hub().send(this.cluster.create("stateless").message(work));
+
+        this.cluster.advanceUntil(connection::isDone);
+        assertThat(connection.join()).isInstanceOf(PGConnection.class);
     }
 
     private Case begin(String kind, String type, Outlasting way, BiConsumer<Handle, Consumer<Bean>> trigger) {
