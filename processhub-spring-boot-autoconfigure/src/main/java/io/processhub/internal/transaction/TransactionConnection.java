@@ -1,6 +1,7 @@
 package io.processhub.internal.transaction;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,11 +27,13 @@ import org.springframework.jdbc.datasource.ConnectionHandle;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.SimpleConnectionHandle;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.ThrowingConsumer;
 
@@ -176,7 +179,7 @@ final class TransactionConnection implements TransactionSynchronization {
     }
 
     private void joinAtFirstUse(ConnectionHolder holder) {
-        beforeUse(holder, (handle) -> {
+        beforeUse(holder, Connection.class, (handle) -> {
             if (!this.resolved) {
                 // Fetch the connection first, so that a failure arrives as it would
                 // without the hub.
@@ -197,10 +200,17 @@ final class TransactionConnection implements TransactionSynchronization {
         }
         try {
             List<Object> resources = Objects.requireNonNullElse(ThreadTransactions.resources(), List.of());
-            Optional.ofNullable(JpaSession.among(resources)).ifPresent((jpa) -> jpa.beforeUse(CodeTimeout::beforeSql));
+            JpaSession jpa = JpaSession.among(resources);
+            if (jpa != null) {
+                jpa.beforeUse(CodeTimeout::beforeSql);
+            }
+            boolean connected = jpa != null && jpa.isHibernate() && !jpa.isUnconnected();
             for (Object resource : resources) {
                 if (resource instanceof ConnectionHolder holder) {
-                    beforeUse(holder, (_) -> CodeTimeout.beforeSql());
+                    // Any other handle could fetch a lazy connection too early.
+                    boolean fetched = connected || holder.getConnectionHandle() instanceof SimpleConnectionHandle;
+                    Class<?> type = fetched ? holder.getConnection().getClass() : Connection.class;
+                    beforeUse(holder, type, (_) -> CodeTimeout.beforeSql());
                 }
             }
         }
@@ -209,10 +219,22 @@ final class TransactionConnection implements TransactionSynchronization {
         }
     }
 
-    private static void beforeUse(ConnectionHolder holder, ThrowingConsumer<ConnectionHandle> action) {
+    /** An application may cast its connection to an interface of its driver or pool. */
+    private static Class<?>[] proxyInterfaces(Class<?> type) {
+        List<Class<?>> interfaces = new ArrayList<>();
+        interfaces.add(ConnectionProxy.class);
+        for (Class<?> own : ClassUtils.getAllInterfacesForClass(type, ConnectionProxy.class.getClassLoader())) {
+            if (Modifier.isPublic(own.getModifiers()) && !own.isAssignableFrom(ConnectionProxy.class)) {
+                interfaces.add(own);
+            }
+        }
+        return ClassUtils.toClassArray(interfaces);
+    }
+
+    private static void beforeUse(ConnectionHolder holder, Class<?> type, ThrowingConsumer<ConnectionHandle> action) {
         ConnectionHandle handle = Objects.requireNonNull(holder.getConnectionHandle());
-        Object observed = Proxy.newProxyInstance(ConnectionProxy.class.getClassLoader(),
-                new Class<?>[] { ConnectionProxy.class }, (proxy, method, arguments) -> {
+        Object observed = Proxy.newProxyInstance(ConnectionProxy.class.getClassLoader(), proxyInterfaces(type),
+                (proxy, method, arguments) -> {
                     if (FIRST_USE.contains(method.getName())) {
                         action.acceptWithException(handle);
                     }
