@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -210,6 +212,36 @@ class TransactionCostClusterTest {
         assertThatThrownBy(() -> account.keyed("k").plain(failingOnce)).hasMessageContaining("Not yet");
         assertThat(account.keyed("k").plain(failingOnce)).isOne();
         awaitCallWithoutLookup(account, false);
+    }
+
+    @Test
+    void childKeepsRunningIfItsNewKeyCannotBeChecked() throws Exception {
+        Handle account = limited.create("durable");
+        awaitCallWithoutLookup(account, false);
+        List<Accounts.Bean> attempts = new CopyOnWriteArrayList<>();
+        String writingNothing = script((a) -> {
+            if (attempts.isEmpty()) {
+                admin.execute("alter table PROCESSHUB_ENTITY rename column version to unreadable");
+            }
+            attempts.add(a);
+            throw new IllegalStateException("Not yet");
+        });
+        FutureTask<Long> reply = new FutureTask<>(() -> account.keyed("k").plain(writingNothing));
+        Thread.startVirtualThread(reply);
+        try {
+            await().until(() -> attempts.size() > 1 || attempts.stream().anyMatch((a) -> !a.child().isActive()));
+        }
+        finally {
+            admin.execute("alter table PROCESSHUB_ENTITY rename column unreadable to version");
+        }
+        assertThatThrownBy(reply::get).hasMessageContaining("Not yet");
+        assertThat(attempts).containsOnly(instanceOf(account));
+    }
+
+    private static Accounts.Bean instanceOf(Handle account) throws Refused {
+        CompletableFuture<Accounts.Bean> instance = new CompletableFuture<>();
+        account.call().plain(script(instance::complete));
+        return instance.join();
     }
 
     @Test
