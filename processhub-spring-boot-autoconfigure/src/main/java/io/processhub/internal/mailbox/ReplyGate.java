@@ -106,8 +106,10 @@ public final class ReplyGate {
             return result;
         }
         catch (ChildStateException ex) {
+            ChildState state = child().state();
+            boolean continues = state != null && state.isWritable();
             return CallResult.Failed.of(Reason.CHILD_STOPPED,
-                    ex.getMessage() + ". The child restarts from its stored state.");
+                    ex.getMessage() + (continues ? "." : ". The child restarts from its stored state."));
         }
     }
 

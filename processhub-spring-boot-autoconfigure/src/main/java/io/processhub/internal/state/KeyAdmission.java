@@ -137,7 +137,8 @@ public final class KeyAdmission {
     /**
      * Check that a call's key was new, unless a lookup or a write has shown that. A
      * restore may have brought the key back, together with another instance's row.
-     * @throws ChildStateException if that is in doubt, in which case the child restarts
+     * @throws ChildStateException if that is in doubt; the child restarts only if the row
+     * is known to differ
      */
     public void confirmNew(StateJournal.Admission.Execute call) {
         StateRow row = this.state.row();
@@ -152,11 +153,12 @@ public final class KeyAdmission {
             if (row.meets(this.state.expectedRow()).join()) {
                 return;
             }
+            this.state.abandon(problem);
         }
         catch (CompletionException ex) {
+            // A restart would lose unsaved fields. A retry needs a lookup or a write.
             problem = "its idempotency key could not be checked: " + FailureText.withRoot(ex);
         }
-        this.state.abandon(problem);
         throw new ChildStateException(this.state.key(), "the result was discarded, because " + problem, null);
     }
 
