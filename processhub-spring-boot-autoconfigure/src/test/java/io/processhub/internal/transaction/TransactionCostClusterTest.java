@@ -20,7 +20,11 @@ import java.util.stream.LongStream;
 
 import javax.net.SocketFactory;
 
+import io.processhub.CallOptions;
+import io.processhub.ChildContext;
 import io.processhub.ChildKey;
+import io.processhub.Handover;
+import io.processhub.HubProcess;
 import io.processhub.ProcessHubException;
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
@@ -66,7 +70,7 @@ class TransactionCostClusterTest {
         admin.execute(
                 "create role limited login superuser; alter role limited set idle_in_transaction_session_timeout = '2s'");
         limited = new AccountCluster(server.url().replace("user=test", "user=limited") + OBSERVED,
-                "processhub.durability.time-limit=3s");
+                List.of(Accounts.class, Tally.class), "processhub.durability.time-limit=3s");
     }
 
     @AfterAll
@@ -245,6 +249,61 @@ class TransactionCostClusterTest {
     }
 
     @Test
+    void instanceThatRestartsUnderTheSameEpochLooksUpEveryKey() throws Refused {
+        Handle account = limited.create("durable");
+        awaitCallWithoutLookup(account, false);
+        String adding = script((a) -> a.add(1));
+        assertThat(call(account, "k", false, adding)).isOne();
+        Accounts.Bean first = instanceOf(account);
+        long epoch = first.child().epoch();
+
+        limited.hub().restart(account.id());
+
+        await().ignoreExceptions().until(() -> !instanceOf(account).equals(first));
+        assertThat(instanceOf(account).child().epoch()).isEqualTo(epoch);
+        for (int i = 0; i < 10; i++) {
+            assertThat(keyRoundTrips(account, false)).isGreaterThan(1);
+        }
+        assertThat(call(account, "k", false, adding)).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "false", "true" })
+    void callWithoutALookupDeletesItsEntityOnce(boolean transactional) throws Refused {
+        Handle account = limited.create("durable");
+        awaitCallWithoutLookup(account, transactional);
+        CallOptions options = CallOptions.defaults().withEntityType("durable");
+        AtomicInteger runs = new AtomicInteger();
+        call(account, "k", transactional, script((a) -> {
+            runs.incrementAndGet();
+            a.hub().deleteEntity(Accounts.Account.class, account.entityId(), options).join();
+        }));
+        assertThat(runs).hasValue(1);
+        account.awaitState();
+    }
+
+    @Test
+    void handoverFindsKeysThatItHasAdmittedWithoutALookup() {
+        await().pollInterval(Duration.ofMillis(1)).until(() -> {
+            int before = keyRequests.get();
+            tally(UUID.randomUUID().toString()).add(0, true);
+            return keyRequests.get() - before == 1;
+        });
+        for (int round = 0; round < 3; round++) {
+            assertThat(tally("saved").add(1, true)).isOne();
+            assertThat(tally("unsaved").add(1, false)).isEqualTo(2);
+            if (round == 1) {
+                limited.hub().stop("@entity/tally/a").join().orThrow();
+            }
+        }
+    }
+
+    private static TallyApi tally(String key) {
+        CallOptions options = CallOptions.idempotent(key).withTimeout(TestApplications.LONG);
+        return limited.hub().entity(TallyApi.class, "a", options);
+    }
+
+    @Test
     void transactionDoesNotRecreateARemovedRow() throws Refused {
         for (Accounts.Script work : List.<Accounts.Script>of((a) -> a.book(2), (a) -> a.insert(2))) {
             Handle account = limited.create("durable");
@@ -328,6 +387,44 @@ class TransactionCostClusterTest {
         @Override
         public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) {
             throw new UnsupportedOperationException();
+        }
+
+    }
+
+    interface TallyApi {
+
+        long add(long amount, boolean save);
+
+    }
+
+    @HubProcess(value = "tally", idleTimeout = "1000h")
+    static class Tally implements TallyApi, Handover<Long> {
+
+        private final ChildContext<Void> child;
+
+        private long sum;
+
+        Tally(ChildContext<Void> child) {
+            this.child = child;
+        }
+
+        @Override
+        public long add(long amount, boolean save) {
+            this.sum += amount;
+            if (save) {
+                this.child.save(this.sum);
+            }
+            return this.sum;
+        }
+
+        @Override
+        public Long exportState() {
+            return this.sum;
+        }
+
+        @Override
+        public void importState(Long state) {
+            this.sum = state;
         }
 
     }
