@@ -32,6 +32,7 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -285,6 +286,23 @@ class CallLanesTest {
         this.routes.registry.add(CompletableFuture.completedFuture(row(B, 2)));
         call("1");
         assertThat(last(1).target()).isEqualTo(B);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = { "#activate", "#merge" })
+    void requestsOfALargeMergeAreNotShed(String command) throws InterruptedException {
+        long budget = Runtime.getRuntime().maxMemory() / 4;
+        CallLanes limited = new CallLanes(this.routes, this.sent::add, 0, budget);
+        runsOn(A, 1);
+        IncomingArguments none = new IncomingArguments.Serialized("[]", ValueJson.PLAIN);
+        // This many waiting threads of an application would exceed the budget.
+        for (long i = 0; i < budget / 4000; i++) {
+            OutgoingCall call = new OutgoingCall(KEY, command, none, void.class, Time.after(Duration.ofHours(1)),
+                    Runnable::run, Map.of());
+            Thread.startVirtualThread(() -> limited.add(call)).join();
+            assertThat(call.future()).isNotDone();
+        }
     }
 
     @Test
