@@ -16,6 +16,7 @@ import io.processhub.MemberId;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.mailbox.CallReplies;
 import io.processhub.internal.mailbox.CallResult;
+import io.processhub.internal.mailbox.HubCommand;
 import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.OutgoingCall;
 import io.processhub.internal.protocol.Ending;
@@ -127,6 +128,11 @@ final class CallLanes implements CallReplies {
     /** Calls are not measured while few are pending, which saves them a lock. */
     private @Nullable LoadShedding sheddingFor(OutgoingCall call, long pending) {
         if (pending >= (long) LoadShedding.MIN_PENDING * IncomingArguments.CALL_OVERHEAD) {
+            HubCommand command = HubCommand.of(call.method());
+            if (command == HubCommand.ACTIVATE || command == HubCommand.MERGE) {
+                // A merge sends these once per child, and would not repeat them.
+                return null;
+            }
             return this.shedding.computeIfAbsent(call.method(),
                     (_) -> new LoadShedding(Time.nanos(), Math.max(LoadShedding.MIN_PENDING,
                             Math.max(this.maxPendingBytes, Runtime.getRuntime().maxMemory() / 4) / CALLER_BYTES)));
