@@ -1,6 +1,7 @@
 package io.processhub.internal.range;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,6 +35,9 @@ class Notes {
 
     /** How many more times the constructor fails, by child ID. */
     static final Map<String, Integer> failures = new ConcurrentHashMap<>();
+
+    /** What the constructor runs, by child ID. */
+    static final Map<String, Runnable> constructors = new ConcurrentHashMap<>();
 
     record Notification() {
     }
@@ -79,6 +83,7 @@ class Notes {
             this.child = child;
             this.hub = hub;
             activations.merge(child.key().value(), 1, Integer::sum);
+            Optional.ofNullable(constructors.get(child.key().value())).ifPresent(Runnable::run);
             if (failures.computeIfPresent(child.key().value(), (_, left) -> (left > 0) ? left - 1 : null) != null) {
                 throw new IllegalStateException("A dependency is unavailable");
             }

@@ -237,6 +237,39 @@ class RangeOwnershipClusterTest {
         await().until(() -> other.runs(neighborId));
     }
 
+    @Tag("long")
+    @Test
+    void convertedEntitiesWaitInTheListsOfTheirRanges() {
+        try (ClusterTestKit changing = TestApplications.kit(Notes.class)
+            .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc",
+                    "processhub.distribution.strategy=bounded-load")
+            .start(1)) {
+            List<String> ids = IntStream.range(0, 300).mapToObj((i) -> "waiting" + i).toList();
+            List<ChildKey> keys = ids.stream().map((id) -> EntityKeys.of("subscriber", id)).toList();
+            ids.forEach((id) -> changing.hub().entity(Notes.SubscriberApi.class, id).append(1));
+            TestMember next = changing.join("processhub.distribution.strategy=consistent-hashing");
+            Hub.Registry records = next.bean(LocalHub.class).ownership().registry();
+            StateStore lists = next.bean(StateSettings.class).store().memory();
+            CompletableFuture<Boolean> dependency = new CompletableFuture<>();
+            keys.forEach((key) -> Notes.constructors.put(key.value(), () -> {
+                if (records.find(key).isEmpty()) {
+                    dependency.join();
+                }
+            }));
+            try {
+                changing.leave(changing.members().getFirst());
+                // No activation in a range can end, so most requests remain queued.
+                await().until(() -> keys.stream()
+                    .allMatch((key) -> RememberedEntities.read(lists, EntityRanges.of(key)).contains(key)));
+            }
+            finally {
+                Notes.constructors.clear();
+                dependency.complete(true);
+            }
+            await().until(() -> keys.stream().allMatch((key) -> next.runs(key.value())));
+        }
+    }
+
     @Test
     void entitiesAreConvertedWhenTheDistributionStrategyChanges() {
         try (ClusterTestKit changing = TestApplications.kit(Notes.class)
