@@ -28,6 +28,7 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
@@ -116,10 +117,26 @@ public final class LocalRanges {
             signal(new CoordinatorInput.ChildExited(key, claim.epoch(), claim.incarnation(),
                     new ExitReason.Completed()));
             if (this.environment.threads().host().types().worksUncalled(start.spec().type())) {
-                this.environment.reactivation().request(key);
+                reactivate(key);
             }
         }
         return declined;
+    }
+
+    /**
+     * Activate an entity that a conversion has stopped. Without ranges, there is no
+     * holder that could pace the activations, so they wait on this member.
+     */
+    public void reactivate(ChildKey entity) {
+        if (rules().usesRanges().getAsBoolean()) {
+            // The caller may be the coordinator, which must not deliver a local call.
+            Threads.virtual("processhub-range").start(() -> {
+                var _ = this.environment.reactivation().requestOnHolder(entity);
+            });
+        }
+        else {
+            this.environment.reactivation().request(entity);
+        }
     }
 
     private void signal(CoordinatorInput input) {
