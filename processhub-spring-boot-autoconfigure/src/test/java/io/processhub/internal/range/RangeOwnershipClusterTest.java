@@ -38,6 +38,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.util.function.ThrowingSupplier;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
@@ -253,7 +255,8 @@ class RangeOwnershipClusterTest {
             CompletableFuture<Boolean> dependency = new CompletableFuture<>();
             keys.forEach((key) -> Notes.constructors.put(key.value(), () -> {
                 if (records.find(key).isEmpty()) {
-                    dependency.join();
+                    // An instance that the conversion stops during its start must end.
+                    ThrowingSupplier.of(dependency::get).get();
                 }
             }));
             try {
