@@ -350,7 +350,12 @@ public final class ClusterTestKit implements AutoCloseable {
 
     private static void awaitMembers(List<TestMember> some) {
         await("members see each other")
-            .until(() -> some.stream().allMatch((member) -> member.hub().members().size() == some.size()));
+            .until(() -> some.stream().allMatch((member) -> member.hub().members().size() == workers(some).size()));
+    }
+
+    /** A member that only calls is neither listed nor a voter. */
+    private static List<TestMember> workers(List<TestMember> members) {
+        return members.stream().filter((member) -> !member.isCallOnly()).toList();
     }
 
     /**
@@ -358,7 +363,7 @@ public final class ClusterTestKit implements AutoCloseable {
      * Until then, losing another member may cost the quorum.
      */
     private void awaitVotes() {
-        await("members have become voters").until(() -> this.members.stream()
+        await("members have become voters").until(() -> workers(this.members).stream()
             .allMatch((member) -> member.hub().quorum().visible() >= voters(member.partitionTolerance())));
     }
 
@@ -367,7 +372,7 @@ public final class ClusterTestKit implements AutoCloseable {
      * are too few members for one.
      */
     private int voters(PartitionToleranceStrategy strategy) {
-        int voters = this.members.size();
+        int voters = workers(this.members).size();
         if (strategy.quorum(voters) == 0 || strategy.quorum(voters) > voters) {
             return 0;
         }

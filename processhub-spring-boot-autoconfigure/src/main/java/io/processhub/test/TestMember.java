@@ -106,6 +106,10 @@ public final class TestMember {
         return this.partitionTolerance;
     }
 
+    boolean isCallOnly() {
+        return this.local.isCallOnly();
+    }
+
     CuttableNetwork network() {
         return this.network;
     }

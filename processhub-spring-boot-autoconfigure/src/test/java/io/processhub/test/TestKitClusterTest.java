@@ -59,6 +59,17 @@ class TestKitClusterTest {
     }
 
     @Test
+    @Tag("extended")
+    void memberThatOnlyCallsJoinsAndRunsNothing() {
+        try (ClusterTestKit cluster = cluster(1)) {
+            TestMember caller = cluster.join("processhub.cluster.call-only=true");
+            assertThat(start(cluster, 10)).hasSize(10).doesNotContainValue(caller);
+            cluster.kill(caller);
+            assertThat(cluster.awaitAllRunning()).hasSize(10);
+        }
+    }
+
+    @Test
     void theLargerSideOfASplitTakesOverAndTheSmallerOneRunsNothing() {
         try (ClusterTestKit cluster = cluster(3, "spring.config.location=classpath:large-cluster.yml",
                 "processhub.lease-duration=1s")) {
