@@ -86,15 +86,16 @@ class ErasureJvmTest {
 
     private static TestApplications members(TestDatabase database) {
         return TestApplications.withPreset(database.url(), "spring.datasource.url=" + database.url(),
-                "processhub.durability.initialize-schema=always", "processhub.max-active-entities=1000");
+                "processhub.durability.initialize-schema=always", "processhub.max-active-entities=1000",
+                "processhub.messages.max-attempts=2");
     }
 
     private static TestJvm join(TestDatabase database) throws IOException {
         return TestJvm.of(Chats.class)
             .start("spring.application.name=Chats", "spring.main.web-application-type=none",
                     "spring.datasource.url=" + database.url(), "processhub.preset=database", TestCluster.LONG_LEASE,
-                    "processhub.max-active-entities=1000", "processhub.cluster.bind-address=127.0.0.1",
-                    "processhub.cluster.port=" + FixedPlacement.ports());
+                    "processhub.max-active-entities=1000", "processhub.messages.max-attempts=2",
+                    "processhub.cluster.bind-address=127.0.0.1", "processhub.cluster.port=" + FixedPlacement.ports());
     }
 
     private static void awaitThreeMembers(ProcessHubTemplate hub) {
