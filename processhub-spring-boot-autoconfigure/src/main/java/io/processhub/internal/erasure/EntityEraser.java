@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -94,9 +95,16 @@ final class EntityEraser {
                 .forEach((type) -> eraseRows(rows, this.scope.prefixIn(KeyOwners.PREFIX, type), pass));
         }
         for (String type : types) {
-            pass.add(this.maintenance.eraseRetentionPosition(type, this.host.texts(), this.scope::hasEntity) ? 1 : 0);
+            pass.add(limited(
+                    () -> this.maintenance.eraseRetentionPosition(type, this.host.texts(), this.scope::hasEntity)) ? 1
+                            : 0);
         }
         this.passes++;
+    }
+
+    /** Calls and deliveries would otherwise wait for a connection behind all erasures. */
+    private <T> T limited(Supplier<T> statements) {
+        return this.host.statements().run(statements);
     }
 
     private Set<String> definedTypes() {
@@ -109,7 +117,7 @@ final class EntityEraser {
     private Set<String> types(String root) {
         Set<String> types = new TreeSet<>(definedTypes());
         if (this.store != null && this.scope.selector().type() == null && this.scope.selector().prefix() != null) {
-            types.addAll(this.store.findTypes(root));
+            types.addAll(limited(() -> Objects.requireNonNull(this.store).findTypes(root)));
         }
         return types;
     }
@@ -214,10 +222,13 @@ final class EntityEraser {
     }
 
     private void eraseRows(ErasureStore rows, ChildKey entity, Pass pass) {
-        List<EntityRow> found = rows.findEntity(entity);
+        List<EntityRow> found = limited(() -> rows.findEntity(entity));
         if (found.isEmpty()) {
             // An earlier version does not name the owners of keys.
-            rows.deleteKeys(entity);
+            limited(() -> {
+                rows.deleteKeys(entity);
+                return true;
+            });
         }
         deleteRows(rows, found, pass);
     }
@@ -226,7 +237,8 @@ final class EntityEraser {
         List<EntityRow> page = List.of();
         do {
             this.host.requireChanges();
-            page = rows.readEntities(prefix, page.isEmpty() ? null : page.getLast(), PAGE.get());
+            EntityRow after = page.isEmpty() ? null : page.getLast();
+            page = limited(() -> rows.readEntities(prefix, after, PAGE.get()));
             deleteRows(rows, page, pass);
         }
         while (page.size() == PAGE.get());
@@ -243,8 +255,8 @@ final class EntityEraser {
         pass.add(selected.size());
         Set<ChildKey> active = this.host
             .findActive(selected.stream().map(EntityRow::key).filter(EntityKeys::isEntity).toList());
-        for (ChildKey key : rows
-            .deleteEntities(selected.stream().filter((row) -> !active.contains(row.key())).toList())) {
+        List<EntityRow> idle = selected.stream().filter((row) -> !active.contains(row.key())).toList();
+        for (ChildKey key : limited(() -> rows.deleteEntities(idle))) {
             if (EntityKeys.isEntity(key)) {
                 this.passivated += this.called.contains(key) ? 0 : 1;
                 this.host.deleted(key);

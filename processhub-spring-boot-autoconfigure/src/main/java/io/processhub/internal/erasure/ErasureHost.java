@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.internal.runtime.SharedTexts;
+import io.processhub.internal.store.StatementLimit;
 
 /** What an erasure needs from its member. Methods may block. */
 public interface ErasureHost {
@@ -55,5 +56,8 @@ public interface ErasureHost {
     void announceWithdrawals();
 
     SharedTexts texts();
+
+    /** Return the limit that this member's erasures share. */
+    StatementLimit statements();
 
 }

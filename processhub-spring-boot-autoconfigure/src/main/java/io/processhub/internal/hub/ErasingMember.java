@@ -21,10 +21,11 @@ import io.processhub.internal.protocol.Withdrawal;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.runtime.WorkKind;
+import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.type.ChildTypes;
 
 /** Connects an erasure to the parts of a running member. */
-record ErasingMember(HubRun run, ChildTypes types, Cluster cluster) implements ErasureHost {
+record ErasingMember(HubRun run, ChildTypes types, Cluster cluster, StatementLimit statements) implements ErasureHost {
 
     private static final WorkKind ERASURE = WorkKind.of("erasure", 4, 50);
 

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 import io.processhub.ErasureResult;
@@ -24,6 +25,7 @@ import io.processhub.internal.protocol.ErasureMessage.ErasureRequest;
 import io.processhub.internal.protocol.ErasureMessage.ErasureResponse;
 import io.processhub.internal.protocol.ErasureMessage.UnfinishedWork;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.StatementLimit;
 
 /**
  * Starts this member's erasures, and takes part in those of other members. A member that
@@ -36,6 +38,14 @@ final class Erasures {
 
     /** A repeated request must not erase what has been stored since the erasure ended. */
     private static final Duration RESULT_RETENTION = Duration.ofMinutes(10);
+
+    /**
+     * As many as can share a search. Each running erasure adds requests to all workers,
+     * and a check to every delivery.
+     */
+    private static final int MAX_RUNNING = 100;
+
+    private final Semaphore places = new Semaphore(MAX_RUNNING, true);
 
     private final HubRun run;
 
@@ -53,7 +63,7 @@ final class Erasures {
         this.run = run;
         this.setup = setup;
         this.entities = entities;
-        this.host = new ErasingMember(run, setup.types(), setup.cluster());
+        this.host = new ErasingMember(run, setup.types(), setup.cluster(), new StatementLimit());
         this.requests = new ErasureRequests(setup.cluster(), this.host);
     }
 
@@ -69,8 +79,15 @@ final class Erasures {
 
     private CompletableFuture<ErasureResult> runHere(ErasureSelector selector) {
         EntityMaintenance maintenance = new EntityMaintenance(this.setup.states(), this.setup.types());
-        return CompletableFuture.supplyAsync(() -> new Erasure(selector, this.host, maintenance).run(this.requests),
-                THREADS);
+        return CompletableFuture.supplyAsync(() -> {
+            this.places.acquireUninterruptibly();
+            try {
+                return new Erasure(selector, this.host, maintenance).run(this.requests);
+            }
+            finally {
+                this.places.release();
+            }
+        }, THREADS);
     }
 
     private CompletableFuture<ErasureResult> forward(ErasureSelector selector) {

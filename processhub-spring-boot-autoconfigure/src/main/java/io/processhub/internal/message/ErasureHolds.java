@@ -18,13 +18,15 @@ import io.processhub.internal.time.Time;
  * Holds back the messages that are being erased, and knows which of them have begun on
  * this member. Otherwise work that keeps sending its next message would outrun an
  * erasure. A hold only delays messages, and expires unless it is renewed. Thread-safe;
- * never blocks.
+ * only {@link #tryBegin} may block.
  */
 public final class ErasureHolds {
 
     public static final Duration VALIDITY = Duration.ofSeconds(10);
 
-    /** A turn that has outlasted more erasures reads all of its messages again. */
+    /**
+     * A turn that has outlasted more erasures reads each message again before it begins.
+     */
     private static final int MAX_REMEMBERED = 100;
 
     private final Map<String, Hold> holds = new ConcurrentHashMap<>();
@@ -103,10 +105,19 @@ public final class ErasureHolds {
 
     /**
      * Record that a message begins, unless an erasure may have changed it since its read.
+     * @param unchanged compares a message with its row, and may block
      */
-    boolean tryBegin(StoredMessage message) {
+    boolean tryBegin(StoredMessage message, Predicate<StoredMessage> unchanged) {
         OpenTurn turn = this.turns.get(message.receiver());
-        return turn != null && turn.tryBegin(message);
+        if (turn == null || !turn.tryBegin(message)) {
+            return false;
+        }
+        // Any later hold finds the message, because it is recorded first.
+        if (turn.remembersAll() || !holds(message) && unchanged.test(message)) {
+            return true;
+        }
+        turn.settled(message);
+        return false;
     }
 
     /** Record that the outcome of a message is stored. */
@@ -140,15 +151,19 @@ public final class ErasureHolds {
 
         /** Let no more selected messages begin, and return those that have. */
         synchronized List<StoredMessage> outdate(Selection selection) {
-            if (this.outdated.size() < MAX_REMEMBERED && !this.outdated.contains(selection)) {
+            if (remembersAll() && !this.outdated.contains(selection)) {
                 this.outdated.add(selection);
             }
             return this.begun.stream().filter(selection::concerns).toList();
         }
 
+        synchronized boolean remembersAll() {
+            return this.outdated.size() < MAX_REMEMBERED;
+        }
+
         synchronized boolean tryBegin(StoredMessage message) {
             for (Selection selection : this.outdated) {
-                if (this.outdated.size() == MAX_REMEMBERED || selection.concerns(message)) {
+                if (selection.concerns(message)) {
                     return false;
                 }
             }

@@ -157,6 +157,17 @@ record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<Chil
         return open;
     }
 
+    /** Record that a message begins, unless an erasure is in the way. */
+    boolean tryBegin(StoredMessage message) {
+        return this.erasures.tryBegin(message, this::isUnchanged);
+    }
+
+    private boolean isUnchanged(StoredMessage message) {
+        StoredMessage stored = store().find(message.slot());
+        return stored != null && stored.id().equals(message.id())
+                && Objects.equals(stored.compensation(), message.compensation());
+    }
+
     boolean isPaused(StoredMessage message) {
         return this.pauses.holds(typeOf(message.receiver()), message) || this.erasures.holds(message);
     }

@@ -159,12 +159,12 @@ final class MessageAttempts {
      * follow.
      */
     boolean settle(StoredMessage message, Outcome outcome) {
-        ErasureHolds erasures = this.inboxes.erasures();
         try {
-            return (outcome.verdict() != Verdict.NO_RECEIVER || erasures.tryBegin(message)) && store(message, outcome);
+            return (outcome.verdict() != Verdict.NO_RECEIVER || this.inboxes.tryBegin(message))
+                    && store(message, outcome);
         }
         finally {
-            erasures.settled(message);
+            this.inboxes.erasures().settled(message);
         }
     }
 
@@ -296,7 +296,7 @@ final class MessageAttempts {
             MessageAttempts.this.activity.preparing(this.message.receiver());
             try {
                 if (!this.turn.arrived() || MessageAttempts.this.inboxes.isPaused(this.message)
-                        || !MessageAttempts.this.inboxes.erasures().tryBegin(this.message)) {
+                        || !MessageAttempts.this.inboxes.tryBegin(this.message)) {
                     MessageAttempts.this.activity.endAdmission(this.message.receiver());
                     return false;
                 }

@@ -135,6 +135,33 @@ class ErasureClusterTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void messagesAreDeliveredDuringThousandsOfErasures() {
+        try (TestDatabase database = TestDatabase.postgres();
+                TestApplications members = TestApplications.withPreset(database.url(),
+                        "spring.datasource.url=" + database.url(), "processhub.durability.initialize-schema=always")) {
+            ProcessHubTemplate hub = members.startHub(Chats.class);
+            chat(hub, "other").write("kept");
+            database.jdbc()
+                .update("insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version, content)"
+                        + " select 'default', ? || n, 1, 1, '{}' from generate_series(0, 2999) n",
+                        "@entity/chat/" + TENANT);
+
+            List<CompletableFuture<ErasureResult>> erasures = IntStream.range(0, 3000)
+                .mapToObj((i) -> hub.erase(ErasureSelector.ofEntity("chat", TENANT + i)))
+                .toList();
+            for (int i = 0; i < 3; i++) {
+                hub.send(write("other", "kept"));
+                await().until(() -> database.jdbc().queryForList("select id from PROCESSHUB_MESSAGE").isEmpty());
+            }
+
+            assertThat(erasures.stream().filter(CompletableFuture::isDone).count()).isLessThan(1500);
+            erasures.forEach((erasure) -> assertThat(get(erasure).entities()).isOne());
+            assertThat(Chats.traces(database.jdbc())).isEmpty();
+        }
+    }
+
     private static void awaitExpiryOfKeyOwners(AccountCluster cluster) {
         TransactionalStore store = cluster.bean(LocalHub.class).messages().requireDatabase();
         cluster.clock().advance(Duration.ofHours(3));
