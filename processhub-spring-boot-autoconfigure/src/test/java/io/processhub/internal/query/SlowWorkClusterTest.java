@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
@@ -23,6 +25,7 @@ import io.processhub.ChildProgress;
 import io.processhub.ChildProgress.Status;
 import io.processhub.ChildSpec;
 import io.processhub.ChildWork;
+import io.processhub.ErasureSelector;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
 import io.processhub.HubProcess;
@@ -35,8 +38,10 @@ import io.processhub.internal.actuate.OperatedHub;
 import io.processhub.internal.actuate.ProgressView;
 import io.processhub.internal.actuate.Query;
 import io.processhub.internal.actuate.SanitizedValues;
+import io.processhub.internal.erasure.ErasureScope;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.support.Counters;
@@ -308,6 +313,74 @@ class SlowWorkClusterTest {
         one.expect(Status.CANCELED, "one");
         operations.discardPending(null, null, "stuck", null, values(true));
         all.expect(Status.CANCELED, "all");
+    }
+
+    @Test
+    void interruptOfADiscardedMessageSparesItsWaitingReplacement() {
+        String id = this.caller.send(message("earlier", "earlier").named("work"));
+        awaitWork("earlier");
+        this.caller.send(message("earlier", "successor").named("work"));
+        new MessageOperations(operated()).interrupting("true").discard(id, slotOf("earlier"));
+
+        ChildWork successor = awaitWork("successor");
+        this.caller.cancelMessage(Task.class, "earlier", "work");
+        await().until(successor::isCanceled);
+        assertCommitsWithoutInterrupt("earlier", "successor");
+    }
+
+    @Test
+    void interruptOfADiscardedReplacementSparesItsRunningPredecessor() {
+        sendNamed("predecessor");
+        String id = this.caller.send(message("predecessor", "unwanted").named("work"));
+        new MessageOperations(operated()).interrupting("true").discard(id, slotOf("predecessor"));
+
+        assertCommitsWithoutInterrupt("predecessor", "predecessor");
+    }
+
+    private void assertCommitsWithoutInterrupt(String id, String step) {
+        MessageStore store = delivery().requireDatabase().messages();
+        assertThat(store.findWithdrawn(Stream.ofNullable(store.find(slotOf(id) + StoredMessage.RUNNING)).toList()))
+            .containsValue(false);
+        result(step).complete("done");
+        await().untilAsserted(() -> assertThat(stored(id)).hasValue("done"));
+    }
+
+    private MessageDelivery delivery() {
+        return this.cluster.context(this.worker).getBean(LocalHub.class).messages();
+    }
+
+    private String slotOf(String id) {
+        return delivery().requireDatabase().messages().slotOf(ChildKey.of("@entity/task/" + id), "work");
+    }
+
+    /** The receiver always has a call, during which all erasures renew their holds. */
+    @Test
+    void manyErasuresDoNotStarveTheMessageOfABusyBystander() {
+        Task task = this.worker.entity(Task.class, "busy", CallOptions.defaults().withTimeout(TestApplications.LONG));
+        List<String> erasures = IntStream.range(0, 1000).mapToObj((i) -> "erased-" + i).toList();
+        AtomicInteger calls = new AtomicInteger();
+        Runnable call = () -> {
+            String step = "busy-" + calls.incrementAndGet();
+            Thread.startVirtualThread(() -> task.perform(step));
+        };
+        call.run();
+        awaitWork("busy-1");
+        result("bystander").complete("");
+        this.worker.send(message("busy", "bystander"));
+        try {
+            await().until(() -> {
+                String current = "busy-" + calls.get();
+                call.run();
+                erasures.forEach((id) -> delivery().hold(id, new ErasureScope(ErasureSelector.ofEntity("task", id))));
+                result(current).complete("");
+                awaitWork("busy-" + calls.get());
+                return running.containsKey("bystander");
+            });
+        }
+        finally {
+            erasures.forEach(delivery().erasures()::release);
+            result("busy-" + calls.get()).complete("");
+        }
     }
 
     /** The median allows for a busy machine. */

@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
  * position, and keeps every version from purging the name.
  * <p>
  * An {@code INTERRUPT} row requests the interrupt of a slot's withdrawn messages that
- * have a lower sequence number. It has its own slot, so that neither a replacement nor a
+ * have a lower sequence number, or of the one message with an ID. It has its own slot, so that neither a replacement nor a
  * running attempt touches it, and every version purges it with the discarded rows.
  */
 final class JdbcMessageStore implements MessageStore {
@@ -363,16 +363,16 @@ final class JdbcMessageStore implements MessageStore {
     @Override
     public void requestInterrupts(List<StoredMessage> messages) {
         this.executor.inTransaction((session) -> {
-            requestInterrupts(session, messages.stream().map(StoredMessage::originalSlot).toList());
+            requestInterrupts(session, messages.stream().map(StoredMessage::id).toList());
             return true;
         });
     }
 
-    private void requestInterrupts(SqlSession session, List<String> slots) throws SQLException {
-        if (slots.isEmpty()) {
+    private void requestInterrupts(SqlSession session, List<String> slotsOrIds) throws SQLException {
+        if (slotsOrIds.isEmpty()) {
             return;
         }
-        List<String> requests = slots.stream().map(JdbcMessageStore::interruptSlot).distinct().sorted().toList();
+        List<String> requests = slotsOrIds.stream().map(JdbcMessageStore::interruptSlot).distinct().sorted().toList();
         for (List<String> part : session.split(requests, (_) -> 0)) {
             Sql upsert = session.dialect().upsert(this.table, COLUMNS, part.stream().map(this::interruptRow).toList());
             // A repeated request needs a new sequence number.
@@ -383,8 +383,8 @@ final class JdbcMessageStore implements MessageStore {
         }
     }
 
-    private static String interruptSlot(String slot) {
-        return TextDigest.hex(slot, INTERRUPT);
+    private static String interruptSlot(String slotOrId) {
+        return TextDigest.hex(slotOrId, INTERRUPT);
     }
 
     private List<Object> interruptRow(String slot) {
@@ -572,11 +572,12 @@ final class JdbcMessageStore implements MessageStore {
                 for (StoredMessage message : part) {
                     QueuedRow own = rows.get(message.slot());
                     QueuedRow name = rows.get(message.originalSlot());
-                    QueuedRow request = rows.get(interruptSlot(message.originalSlot()));
                     boolean hasName = name != null && name.id().equals(message.id());
                     if (own != null && own.id().equals(message.id())
                             && (own.queue().equals(this.discardedQueue) || !hasName)) {
-                        withdrawn.put(message.id(), request != null && request.sequence() > own.sequence());
+                        withdrawn.put(message.id(), Stream.of(message.originalSlot(), message.id())
+                            .map((target) -> rows.get(interruptSlot(target)))
+                            .anyMatch((request) -> request != null && request.sequence() > own.sequence()));
                     }
                 }
             }
@@ -589,7 +590,7 @@ final class JdbcMessageStore implements MessageStore {
             throws SQLException {
         List<String> slots = messages.stream()
             .flatMap((message) -> Stream.of(message.slot(), message.originalSlot(),
-                    interruptSlot(message.originalSlot())))
+                    interruptSlot(message.originalSlot()), interruptSlot(message.id())))
             .distinct()
             .toList();
         Sql sql = new Sql("select slot, id, queue, seq from " + this.table + " where ").in("slot", slots);
