@@ -18,6 +18,9 @@ import io.processhub.MessageIncidentEvent;
 import io.processhub.MessagePostponedException;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.message.limit.MessageLimits;
+import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
@@ -109,6 +112,20 @@ class MessageCausesClusterTest {
         awaitCause(this.hub.send(message("live", "hold").inGroup("a").withPriority(Priority.HIGH)), "RUNNING");
 
         assertThat(awaitCause(low, "LIMIT").path("limit").asString()).isEqualTo("chat");
+    }
+
+    @Test
+    void aLongLivedWorkerIsStillKnownAfterManyOthersHaveJoinedAndLeft() {
+        MessageLimits limits = this.members.getFirst().context().getBean(LocalHub.class).messages().limits();
+        MemberId worker = this.members.get(1).hub().localMember().id();
+        await().until(() -> limits.reportsActivity(worker) && this.hub.members().size() == 2);
+
+        for (int i = 0; i < 2000; i++) {
+            limits.introduced(new MemberId("former-" + i), new LimitMessage.Limits(List.of()));
+        }
+
+        assertThat(limits.reportsActivity(worker)).isTrue();
+        assertThat(limits.reportsActivity(new MemberId("former-0"))).isFalse();
     }
 
     @Test

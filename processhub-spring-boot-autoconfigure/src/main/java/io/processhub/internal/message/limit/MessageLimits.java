@@ -113,6 +113,11 @@ public final class MessageLimits {
             this.view = new View(null, this.view.limits());
             this.announced.putLast(this.members.self(), this.own);
             if (this.announced.size() > MAX_ANNOUNCED) {
+                // A worker introduces itself only once, however long it stays.
+                for (Member present : this.members.view().members()) {
+                    Optional.ofNullable(this.announced.get(present.id()))
+                        .ifPresent((known) -> this.announced.putLast(present.id(), known));
+                }
                 this.reporting.remove(this.announced.pollFirstEntry().getKey());
             }
         }
