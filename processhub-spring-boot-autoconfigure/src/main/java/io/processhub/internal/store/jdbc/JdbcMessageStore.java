@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.HubMessage;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.Lane;
@@ -45,6 +47,7 @@ import io.processhub.internal.store.jdbc.dialect.SqlSession;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The table of messages. An inbox is always read from its oldest remaining row
@@ -66,10 +69,13 @@ import org.jspecify.annotations.Nullable;
  * position, and keeps every version from purging the name.
  * <p>
  * An {@code INTERRUPT} row requests the interrupt of a slot's withdrawn messages that
- * have a lower sequence number, or of the one message with an ID. It has its own slot, so that neither a replacement nor a
- * running attempt touches it, and every version purges it with the discarded rows.
+ * have a lower sequence number, or of the one message with an ID. It has its own slot, so
+ * that neither a replacement nor a running attempt touches it, and every version purges
+ * it with the discarded rows.
  */
 final class JdbcMessageStore implements MessageStore {
+
+    private static final Logger log = EscapingLogger.of(JdbcMessageStore.class);
 
     private static final List<String> COLUMNS = List.of("slot", "id", "sender", "receiver", "method", "args",
             "compensation", "context", "sent_at", "due_at", "status", "attempts", "last_error", "hub_id", "queue",
@@ -130,6 +136,8 @@ final class JdbcMessageStore implements MessageStore {
     /** Whether the table has the column and the index of {@code failure-*.sql}. */
     private volatile boolean upgraded;
 
+    private volatile boolean warnedOfUnindexed;
+
     private volatile long nextFormatCheck = Time.nanos();
 
     private record InboxRead(String inbox, long now) {
@@ -183,9 +191,12 @@ final class JdbcMessageStore implements MessageStore {
             .updateAndGet((known) -> (known != null) ? known : session.dialect().inboxQueries(this.table)));
     }
 
-    /** Notice an upgrade of the table. The session must be outside a transaction. */
+    /**
+     * Notice an upgrade of the table, or a restore that has undone one. The session must
+     * be outside a transaction.
+     */
     void checkFormat(SqlSession session) throws SQLException {
-        if (!this.upgraded && Time.hasPassed(this.nextFormatCheck)) {
+        if (Time.hasPassed(this.nextFormatCheck)) {
             this.upgraded = session.dialect().hasColumn(session, List.of(this.table), "last_attempt");
             this.nextFormatCheck = Time.after(FORMAT_CHECK);
         }
@@ -476,6 +487,21 @@ final class JdbcMessageStore implements MessageStore {
         for (List<String> part : session.split(slots, (_) -> 0)) {
             session.update(delete(session, part));
         }
+        if (!this.upgraded && !this.warnedOfUnindexed
+                && children.stream().map(Map.Entry::getKey).anyMatch(EntityKeys::isEntity)) {
+            warnOfUnindexed(session);
+        }
+    }
+
+    private void warnOfUnindexed(SqlSession session) throws SQLException {
+        String beyond = "(select 1 from " + this.table + " where queue = ? order by queue, ready_at"
+                + session.dialect().rowAfter(MAX_UNINDEXED) + ")";
+        if (session.exists(new Sql(beyond + " union all " + beyond, queue(Status.DEAD), queue(Status.COMPENSATED)))) {
+            this.warnedOfUnindexed = true;
+            log.warn(
+                    "The deletion of an entity may have left its failed messages, because only the hub's latest {} dead and compensated ones are searched. Run failure-*.sql from io/processhub/durability in the ProcessHub jar, or use erase. This warning is not repeated.",
+                    MAX_UNINDEXED);
+        }
     }
 
     /**
@@ -575,9 +601,10 @@ final class JdbcMessageStore implements MessageStore {
                     boolean hasName = name != null && name.id().equals(message.id());
                     if (own != null && own.id().equals(message.id())
                             && (own.queue().equals(this.discardedQueue) || !hasName)) {
-                        withdrawn.put(message.id(), Stream.of(message.originalSlot(), message.id())
-                            .map((target) -> rows.get(interruptSlot(target)))
-                            .anyMatch((request) -> request != null && request.sequence() > own.sequence()));
+                        withdrawn.put(message.id(),
+                                Stream.of(message.originalSlot(), message.id())
+                                    .map((target) -> rows.get(interruptSlot(target)))
+                                    .anyMatch((request) -> request != null && request.sequence() > own.sequence()));
                     }
                 }
             }
@@ -998,6 +1025,7 @@ final class JdbcMessageStore implements MessageStore {
     @Override
     public List<Outline> outlineDue(long now, @Nullable Outline after, int limit) {
         return this.executor.execute((session) -> {
+            checkFormat(session);
             Sql page = (after != null) ? pageAfter(session, after.message().readyAt(), after.sequence(), limit)
                     : pageAfter(session, queries(session).startOf(session, queue(Status.PENDING), now), 0, limit);
             return query(session, dueOutlines(now).add(page), JdbcMessageStore::readOutline);
@@ -1018,6 +1046,7 @@ final class JdbcMessageStore implements MessageStore {
     @Override
     public List<StoredMessage> refresh(List<StoredMessage> messages) {
         return this.executor.execute((session) -> {
+            checkFormat(session);
             List<StoredMessage> found = new ArrayList<>();
             for (List<StoredMessage> part : session.split(messages, (_) -> 0)) {
                 found.addAll(query(session,
@@ -1059,7 +1088,11 @@ final class JdbcMessageStore implements MessageStore {
     @Override
     public Backlog backlog(long now) {
         return this.executor.execute((session) -> {
-            checkFormat(session);
+            // After an upgrade, only lists and the survey of waiting messages check
+            // again.
+            if (!this.upgraded) {
+                checkFormat(session);
+            }
             String oldest = "(select ready_at from " + this.table
                     + " where queue = ? and ready_at between ? and ? order by queue, ready_at"
                     + session.dialect().limit(Backlog.MAX_COUNT) + ")";

@@ -23,49 +23,56 @@ import io.processhub.support.TestDatabase;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The store works before {@code failure-*.sql} has run, and notices when it has. */
+@ExtendWith(OutputCaptureExtension.class)
 class FailureFormatTest {
+
+    private static final String INCOMPLETE = "may have left its failed messages";
 
     private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
 
     private static final ChildKey CHAT = ChildKey.of("@entity/chat/1");
 
     @Test
-    void h2() {
-        verify(H2Databases.inMemory(), "h2");
+    void h2(CapturedOutput log) {
+        verify(H2Databases.inMemory(), "h2", log);
     }
 
     @Test
     @Tag("extended")
-    void postgres() {
+    void postgres(CapturedOutput log) {
         try (TestDatabase server = TestDatabase.postgres()) {
-            verify(server.database(), "postgresql");
+            verify(server.database(), "postgresql", log);
         }
     }
 
     @Test
     @Tag("extended")
-    void mySql() {
+    void mySql(CapturedOutput log) {
         try (TestDatabase server = TestDatabase.mySql()) {
-            verify(server.database(), "mysql");
+            verify(server.database(), "mysql", log);
         }
     }
 
     @Test
     @Tag("long")
-    void mariaDb() {
+    void mariaDb(CapturedOutput log) {
         try (TestDatabase server = TestDatabase.mariaDb()) {
-            verify(server.database(), "mysql");
+            verify(server.database(), "mysql", log);
         }
     }
 
-    private static void verify(DataSource database, String vendor) {
+    private static void verify(DataSource database, String vendor, CapturedOutput log) {
         TABLES.createForEntities(database);
         new ResourceDatabasePopulator(new ClassPathResource("io/processhub/durability/transaction-" + vendor + ".sql"))
             .execute(database);
@@ -74,14 +81,26 @@ class FailureFormatTest {
                         InstantSource.system()));
         assertThat(store.checkInstalled()).isTrue();
         exercise(database, store, null);
+        assertThat(log.getOut()).doesNotContain(INCOMPLETE);
 
         // Only the index finds the rows behind these.
         send(store, IntStream.range(0, 1001).mapToObj((i) -> message("later-" + i, "other", "other", Status.DEAD, 50)));
+        deleteOwn(database, (JdbcMessageStore) store.messages());
+        assertThat(log.getOut()).contains(INCOMPLETE, "failure-*.sql");
         TABLES.createForTransactions(database);
         Time.advance(Duration.ofSeconds(30));
         assertThat(store.messages().listTo(CHAT, Status.DEAD, 5)).extracting(StoredMessage::id)
             .containsExactly("foreign");
         exercise(database, store, "note");
+
+        // The database is restored from a backup that precedes the script.
+        new JdbcTemplate(database).execute("alter table PROCESSHUB_MESSAGE drop column last_attempt");
+        Time.advance(Duration.ofSeconds(30));
+        StoredMessage failing = message("failing", "other", "other", Status.PENDING, 1);
+        send(store, Stream.of(failing));
+        assertThat(store.messages().outlineDue(100, null, 1)).hasSize(1);
+        store.messages().retryAt(failing.withNote("note"), 200, 1, "error");
+        assertThat(store.messages().find("failing").attempts()).isOne();
     }
 
     private static void exercise(DataSource database, JdbcTransactionalStore store, @Nullable String note) {
@@ -109,13 +128,17 @@ class FailureFormatTest {
             .containsExactly("p0", "p3");
         assertThat(messages.refresh(pending)).hasSize(4);
 
+        deleteOwn(database, messages);
+        assertThat(Stream.of(Status.values()).flatMap((status) -> messages.listTo(CHAT, status, 5).stream()))
+            .extracting(StoredMessage::id)
+            .containsExactly("foreign");
+    }
+
+    private static void deleteOwn(DataSource database, JdbcMessageStore messages) {
         new SqlExecutor(database, TestApplications.LONG).inTransaction((session) -> {
             messages.deleteOwn(session, List.of(Map.entry(CHAT, CHAT)));
             return true;
         });
-        assertThat(Stream.of(Status.values()).flatMap((status) -> messages.listTo(CHAT, status, 5).stream()))
-            .extracting(StoredMessage::id)
-            .containsExactly("foreign");
     }
 
     private static void send(JdbcTransactionalStore store, Stream<StoredMessage> messages) {
