@@ -1,6 +1,7 @@
 package io.processhub.generated;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.processhub.generated.Application.Request;
 import io.processhub.generated.Plan.Access;
 import io.processhub.generated.Plan.Behavior;
@@ -175,6 +177,20 @@ final class Run implements AutoCloseable {
     }
 
     void verify() throws Exception {
+        try {
+            execute();
+        }
+        catch (Exception | AssertionError ex) {
+            // Unlike a stack trace of all threads, this includes the virtual ones.
+            Path dump = Path.of("target", "generated", String.valueOf(this.plan.seed()), "threads").toAbsolutePath();
+            Files.deleteIfExists(dump);
+            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                .dumpThreads(dump.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
+            throw ex;
+        }
+    }
+
+    private void execute() throws Exception {
         boolean two = this.plan.has(Setting.SECOND_MEMBER) || this.plan.delay(Delay.Of.NETWORK).isPositive()
                 || this.plan.all(Event.class).stream().anyMatch(Event::needsSecondMember);
         while (this.started < this.removed + (two ? 2 : 1)) {
