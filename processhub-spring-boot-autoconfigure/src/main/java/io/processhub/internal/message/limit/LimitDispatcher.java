@@ -27,7 +27,6 @@ import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.time.Time;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -38,9 +37,6 @@ import org.slf4j.Logger;
 final class LimitDispatcher {
 
     private static final Logger log = EscapingLogger.of(LimitDispatcher.class);
-
-    /** A member confirms an offer at once. Twice its last response time is added. */
-    private static final Duration UNCONFIRMED = Duration.ofMillis(500);
 
     /** How long an overloaded member is passed over, unless one of its turns ends. */
     private static final Duration OVERLOAD = Duration.ofMillis(50);
@@ -71,11 +67,7 @@ final class LimitDispatcher {
      */
     private final Map<MemberId, Long> unavailable = new HashMap<>();
 
-    /** How long each member has last taken to confirm an offer. */
-    private final Map<MemberId, Duration> responseTimes = new HashMap<>();
-
-    /** Each member's first offer that has expired unconfirmed. It may only be late. */
-    private final Map<MemberId, OpenTurn> overdue = new HashMap<>();
+    private final OfferTimeouts timeouts = new OfferTimeouts();
 
     private long nextExpiry = Time.nanos();
 
@@ -87,10 +79,14 @@ final class LimitDispatcher {
 
     private volatile boolean closed;
 
-    private record OpenTurn(long number, ChildKey receiver, MemberId member, @Nullable Long offeredAt, long deadline) {
+    private record OpenTurn(long number, ChildKey receiver, MemberId member, long deadline) {
 
-        OpenTurn confirmed() {
-            return new OpenTurn(this.number, this.receiver, this.member, null, Time.after(SILENCE));
+        /**
+         * Reports travel in batches, so a slow network lengthens the gaps between them.
+         */
+        OpenTurn confirmed(Duration timeout) {
+            return new OpenTurn(this.number, this.receiver, this.member,
+                    Time.after(Collections.max(List.of(SILENCE, timeout))));
         }
 
     }
@@ -146,14 +142,10 @@ final class LimitDispatcher {
                 this.unavailable.remove(report.member());
             }
             OpenTurn turn = this.turns.remove(report.turn());
-            OpenTurn timed = (turn != null) ? turn : this.overdue.remove(report.member());
-            Long offeredAt = (timed != null && timed.number() == report.turn()) ? timed.offeredAt() : null;
-            if (offeredAt != null) {
-                this.responseTimes.put(report.member(), Time.since(offeredAt));
-            }
+            this.timeouts.reported(report.member(), report.turn(), Time.nanos());
             if (turn != null) {
                 if (!report.state().hasEnded()) {
-                    this.turns.put(report.turn(), turn.confirmed());
+                    this.turns.put(report.turn(), turn.confirmed(this.timeouts.of(turn.member())));
                 }
                 this.queue.report(turn.receiver(), report.state(), Time.nanos(), millis);
                 wake();
@@ -225,7 +217,7 @@ final class LimitDispatcher {
         synchronized (this) {
             expire(millis);
             recheck = !this.unavailable.isEmpty() ? OVERLOAD.toNanos()
-                    : !this.turns.isEmpty() ? UNCONFIRMED.toNanos() / 2 : Long.MAX_VALUE;
+                    : !this.turns.isEmpty() ? OfferTimeouts.MINIMUM.toNanos() / 2 : Long.MAX_VALUE;
             step = this.unavailable.keySet().containsAll(this.cluster.nodes().keySet()) ? new FairQueue.Wait(recheck)
                     : this.queue.next(paused,
                             (receiver) -> !this.unavailable.isEmpty()
@@ -254,7 +246,6 @@ final class LimitDispatcher {
                 OpenTurn turn = all.next();
                 if (Time.hasPassed(turn.deadline())) {
                     all.remove();
-                    this.overdue.putIfAbsent(turn.member(), turn);
                     this.unavailable.put(turn.member(), Time.after(SILENCE));
                     this.queue.report(turn.receiver(), TurnState.OVERLOADED, Time.nanos(), millis);
                 }
@@ -296,8 +287,8 @@ final class LimitDispatcher {
                 this.queue.report(offer.receiver(), TurnState.LATER, Time.nanos(), millis);
                 return;
             }
-            Duration timeout = UNCONFIRMED.plus(this.responseTimes.getOrDefault(holder, Duration.ZERO).multipliedBy(2));
-            this.turns.put(number, new OpenTurn(number, offer.receiver(), holder, Time.nanos(), Time.after(timeout)));
+            Duration timeout = this.timeouts.offered(holder, number, Time.nanos());
+            this.turns.put(number, new OpenTurn(number, offer.receiver(), holder, Time.after(timeout)));
         }
         this.members.cluster()
             .send(node,
