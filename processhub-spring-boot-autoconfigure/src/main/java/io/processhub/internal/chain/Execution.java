@@ -161,8 +161,13 @@ public class Execution implements AutoCloseable {
         return this.deadline != null && this.deadline.isExceeded();
     }
 
+    /** Return whether the code is a message for which its limit reserves places. */
+    protected boolean isUrgent() {
+        return false;
+    }
+
     final BackgroundScope openBackground() {
-        this.background = BackgroundScope.open(owner().type(), deferrable());
+        this.background = BackgroundScope.open(owner().type(), isUrgent(), deferrable());
         return this.background;
     }
 

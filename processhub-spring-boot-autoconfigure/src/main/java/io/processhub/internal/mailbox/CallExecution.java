@@ -163,6 +163,11 @@ final class CallExecution extends MailboxExecution {
     }
 
     @Override
+    protected boolean isUrgent() {
+        return this.call instanceof MessageAttempt attempt && attempt.urgent();
+    }
+
+    @Override
     protected void interruptibleBy(Runnable interrupter) {
         if (this.call instanceof MessageAttempt attempt) {
             attempt.cancellation().interruptWith(interrupter);

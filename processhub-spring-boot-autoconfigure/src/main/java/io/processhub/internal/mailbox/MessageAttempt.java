@@ -24,10 +24,12 @@ import org.jspecify.annotations.Nullable;
  * {@code false} if the message must not be executed
  * @param timeout when the method is interrupted, or {@code null} for never
  * @param summary what the hub can say about a failure, once there is one
+ * @param urgent whether the message's limit reserves places for it
  */
 public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<String, String> context,
         MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout, CompletableFuture<Outcome> outcome,
-        AtomicReference<@Nullable FailureSummary> summary, Cancellation cancellation) implements Invocation {
+        AtomicReference<@Nullable FailureSummary> summary, Cancellation cancellation,
+        boolean urgent) implements Invocation {
 
     /**
      * The context entry of a compensation that describes why the original message failed.
@@ -81,11 +83,11 @@ public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<
     }
 
     public static MessageAttempt of(StoredMessage message, ValueJson json, Map<String, String> context,
-            MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout) {
+            MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout, boolean urgent) {
         context.put(DeclaredExceptions.CONTEXT_ENTRY, "");
         return new MessageAttempt(message, new IncomingArguments.Serialized(message.call().args(), json, true), context,
                 outbox, pending, timeout, new CompletableFuture<>(), new AtomicReference<@Nullable FailureSummary>(),
-                new Cancellation());
+                new Cancellation(), urgent);
     }
 
     @Override

@@ -109,7 +109,7 @@ final class LimitedAttempts implements TurnExecutor {
         }
         permits.queued();
         MessageAttempts.Attempted result = this.attempts.execute(mailbox, message, page.readAt(),
-                new PermittedTurn(this.inboxes, receiver, lane, group, permits));
+                new PermittedTurn(this.inboxes, receiver, lane, group, this.limits.reservesFor(type, lane), permits));
         if (result.outcome().verdict() == MessageAttempt.Verdict.INTERRUPTED) {
             return TurnState.LATER;
         }
@@ -123,7 +123,7 @@ final class LimitedAttempts implements TurnExecutor {
         lanes.forEach((lane) -> this.limits.hint(new LimitMessage.Hint(type, lane.value(), 0, receiver)));
     }
 
-    private record PermittedTurn(Inboxes inboxes, ChildKey receiver, Lane lane, String group,
+    private record PermittedTurn(Inboxes inboxes, ChildKey receiver, Lane lane, String group, boolean urgent,
             TurnPermits permits) implements Turn {
 
         @Override

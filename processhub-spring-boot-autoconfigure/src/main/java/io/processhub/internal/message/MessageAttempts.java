@@ -288,7 +288,8 @@ final class MessageAttempts {
             this.readAt = readAt;
             this.attempt = MessageAttempt.of(message.runningCopy(), MessageAttempts.this.json, contextOf(message),
                     MessageAttempts.this.commits, this::begin,
-                    MessageAttempts.this.settings.timeoutOf(MessageAttempts.this.inboxes.typeOf(message.receiver())));
+                    MessageAttempts.this.settings.timeoutOf(MessageAttempts.this.inboxes.typeOf(message.receiver())),
+                    turn.urgent());
         }
 
         /** Called on the receiver's thread, after the commits of earlier calls. */

@@ -13,6 +13,11 @@ interface Turn {
     /** Read the messages that could take the place of one that has been withdrawn. */
     List<StoredMessage> substitutes();
 
+    /** Return whether a limit reserves places for this turn. */
+    default boolean urgent() {
+        return false;
+    }
+
     /**
      * Wait while a message is behind other work in its receiver's mailbox.
      * @param outcome completes when the attempt has ended

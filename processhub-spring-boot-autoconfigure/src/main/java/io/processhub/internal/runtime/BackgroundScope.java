@@ -17,6 +17,8 @@ public final class BackgroundScope implements AutoCloseable {
 
     private final String type;
 
+    private final boolean urgent;
+
     private final BooleanSupplier deferrable;
 
     private @Nullable Exception denial;
@@ -29,19 +31,21 @@ public final class BackgroundScope implements AutoCloseable {
 
     private volatile boolean closed;
 
-    private BackgroundScope(String type, BooleanSupplier deferrable) {
+    private BackgroundScope(String type, boolean urgent, BooleanSupplier deferrable) {
         this.type = type;
+        this.urgent = urgent;
         this.deferrable = deferrable;
     }
 
     /**
      * Open a scope on the current thread.
      * @param type identifies the work that has one share, usually by its child type
+     * @param urgent whether the work is a message for which its limit reserves places
      * @param deferrable whether the work has not begun, and will be repeated if it ends
      * now
      */
-    public static BackgroundScope open(String type, BooleanSupplier deferrable) {
-        BackgroundScope scope = new BackgroundScope(type, deferrable);
+    public static BackgroundScope open(String type, boolean urgent, BooleanSupplier deferrable) {
+        BackgroundScope scope = new BackgroundScope(type, urgent, deferrable);
         ThreadContext.current().withBackground(scope).bind();
         return scope;
     }
@@ -52,6 +56,10 @@ public final class BackgroundScope implements AutoCloseable {
 
     public String type() {
         return this.type;
+    }
+
+    public boolean isUrgent() {
+        return this.urgent;
     }
 
     public boolean isDeferrable() {

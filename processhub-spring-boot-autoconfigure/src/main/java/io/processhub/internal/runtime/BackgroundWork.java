@@ -151,7 +151,7 @@ public final class BackgroundWork {
         this.delayed = false;
         for (AdmissionPolicy<Task> policy : this.policies.values()) {
             policy.adjust(now, now - this.adjustedAt, pressure);
-            policy.throttle(this.connections::isShareExhausted);
+            policy.throttle((share) -> this.connections.isShareExhausted(share, false));
             dispatch(policy);
         }
         this.adjustedAt = now;

@@ -11,8 +11,9 @@ public interface ConnectionPressure {
     /**
      * Return whether more background work of a type would only wait for its share of the
      * connections.
+     * @param urgent whether the work is a message for which its limit reserves places
      */
-    default boolean isShareExhausted(String type) {
+    default boolean isShareExhausted(String type, boolean urgent) {
         return false;
     }
 
@@ -26,8 +27,8 @@ public interface ConnectionPressure {
             }
 
             @Override
-            public boolean isShareExhausted(String type) {
-                return pools.stream().anyMatch((pool) -> pool.isShareExhausted(type));
+            public boolean isShareExhausted(String type, boolean urgent) {
+                return pools.stream().anyMatch((pool) -> pool.isShareExhausted(type, urgent));
             }
 
         };

@@ -86,8 +86,10 @@ public final class LimitedTurns {
      * dispatcher.
      */
     public void receive(LimitMessage.TurnOffer offer) {
+        String type = this.lanes.typeOf(offer.receiver());
+        boolean urgent = this.limits.reservesFor(type, Lane.parse(offer.lane()));
         boolean overloaded = this.members.view().isLeaving()
-                || this.members.connections().isShareExhausted(this.lanes.typeOf(offer.receiver()));
+                || this.members.connections().isShareExhausted(type, urgent);
         synchronized (this) {
             LimitedTurn known = this.turns.get(offer.receiver());
             if (known != null) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 
+import io.processhub.HubMessage.Priority;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.logging.EscapingLogger;
@@ -25,6 +26,7 @@ import io.processhub.internal.runtime.CoalescingTasks;
 import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.state.MessageSettings;
+import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -151,6 +153,13 @@ public final class MessageLimits {
     /** Return the limit of a type, or {@code null} if it has none. */
     public @Nullable Limit of(String type) {
         return current().byType().get(type);
+    }
+
+    /** Return whether the limit of a type reserves places for a lane's messages. */
+    public boolean reservesFor(String type, Lane lane) {
+        Limit limit = (lane.priority() == Priority.HIGH) ? of(type) : null;
+        return limit != null
+                && (limit.total().reserved() > 0 || (!lane.groupKey().isEmpty() && limit.perGroup().reserved() > 0));
     }
 
     /**

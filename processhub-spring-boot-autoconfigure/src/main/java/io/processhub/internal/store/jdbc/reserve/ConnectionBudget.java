@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * All types share half of the pool. Beyond that, and up to four fifths, each type can
  * still get its first connection, and nested connections for one task. One task can
  * always nest, because tasks that all need a second connection would otherwise deadlock.
+ * <p>
+ * The urgent messages of a type count as another type, and may fill seven tenths of the
+ * pool. That leaves room for the first connections of other types.
  */
 final class ConnectionBudget {
 
@@ -49,12 +52,17 @@ final class ConnectionBudget {
 
     private final List<Allocation> waiting = new ArrayList<>();
 
-    private final Map<String, Long> deniedAt = new HashMap<>();
+    private final Map<Share, Long> deniedAt = new HashMap<>();
+
+    private record Share(String type, boolean urgent) {
+    }
 
     /** The right to hold one connection. */
     static final class Allocation {
 
         private final BackgroundScope work;
+
+        private final Share share;
 
         private final long requestedAt = Time.nanos();
 
@@ -70,6 +78,7 @@ final class ConnectionBudget {
 
         private Allocation(BackgroundScope work) {
             this.work = work;
+            this.share = new Share(work.type(), work.isUrgent());
             this.queuedSince = work.queuedSince(this.requestedAt);
         }
 
@@ -122,7 +131,7 @@ final class ConnectionBudget {
     }
 
     private synchronized boolean withdraw(Allocation permit) {
-        this.deniedAt.put(permit.work.type(), Time.nanos());
+        this.deniedAt.put(permit.share, Time.nanos());
         return this.waiting.remove(permit);
     }
 
@@ -146,7 +155,7 @@ final class ConnectionBudget {
         for (Iterator<Allocation> queue = this.waiting.iterator(); queue.hasNext();) {
             Allocation permit = queue.next();
             permit.nested = this.held.stream().anyMatch((other) -> other.work == permit.work);
-            if (permit.nested ? mayNest(permit.work) : hasRoom(permit.work.type())) {
+            if (permit.nested ? mayNest(permit.work, permit.share) : hasRoom(permit.share)) {
                 queue.remove();
                 this.held.add(permit);
                 permit.granted.countDown();
@@ -155,18 +164,19 @@ final class ConnectionBudget {
         return this.waiting.size();
     }
 
-    private boolean hasRoom(String type) {
-        return fits(this.held.stream().noneMatch((other) -> other.work.type().equals(type)));
+    private boolean hasRoom(Share share) {
+        return fits(share, this.held.stream().noneMatch((other) -> other.share.equals(share)));
     }
 
-    private boolean mayNest(BackgroundScope work) {
+    private boolean mayNest(BackgroundScope work, Share share) {
         List<Allocation> others = this.held.stream().filter((other) -> other.nested && other.work != work).toList();
-        return others.isEmpty() || fits(others.stream().noneMatch((other) -> other.work.type().equals(work.type())));
+        return others.isEmpty() || fits(share, others.stream().noneMatch((other) -> other.share.equals(share)));
     }
 
-    private boolean fits(boolean firstOfType) {
+    private boolean fits(Share share, boolean firstOfType) {
         int size = this.poolSize.getAsInt();
-        return this.held.size() < Math.max(1, firstOfType ? size * 4 / 5 : size / 2);
+        int shared = share.urgent() ? size * 7 / 10 : size / 2;
+        return this.held.size() < Math.max(1, firstOfType ? size * 4 / 5 : shared);
     }
 
     /**
@@ -179,12 +189,13 @@ final class ConnectionBudget {
     }
 
     /** Return whether more tasks of a type would only wait. */
-    synchronized boolean isExhausted(String type) {
+    synchronized boolean isExhausted(String type, boolean urgent) {
+        Share share = new Share(type, urgent);
         update();
         long now = Time.nanos();
         this.deniedAt.entrySet().removeIf((denial) -> now - denial.getValue() > PAUSE || hasRoom(denial.getKey()));
-        return this.deniedAt.containsKey(type) || this.waiting.stream()
-            .anyMatch((permit) -> permit.work.type().equals(type) && now - permit.requestedAt > LONG_WAIT);
+        return this.deniedAt.containsKey(share) || this.waiting.stream()
+            .anyMatch((permit) -> permit.share.equals(share) && now - permit.requestedAt > LONG_WAIT);
     }
 
 }

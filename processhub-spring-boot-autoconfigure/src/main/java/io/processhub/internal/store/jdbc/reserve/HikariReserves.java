@@ -105,11 +105,11 @@ public final class HikariReserves
     }
 
     @Override
-    public boolean isShareExhausted(String type) {
+    public boolean isShareExhausted(String type, boolean urgent) {
         return this.reserves.values()
             .stream()
             .flatMap(Optional::stream)
-            .anyMatch((reserve) -> reserve.budget().isExhausted(type));
+            .anyMatch((reserve) -> reserve.budget().isExhausted(type, urgent));
     }
 
     private boolean discover(@Nullable DataSource source) {

@@ -61,11 +61,24 @@ class ConnectionBudgetTest {
         occupy("c", 1);
         occupy("d", 1);
         assertDenied(new Task("e"));
-        assertThat(this.reserves.isShareExhausted("e")).isTrue();
+        assertThat(this.reserves.isShareExhausted("e", false)).isTrue();
 
         first.close();
-        assertThat(this.reserves.isShareExhausted("e")).isFalse();
+        assertThat(this.reserves.isShareExhausted("e", false)).isFalse();
         occupy("e", 1);
+    }
+
+    @Test
+    void urgentMessagesExceedTheShareButLeaveRoomForOtherTypesAndCalls() throws Exception {
+        occupy("a", 5);
+        assertDenied(new Task("a"));
+        assertThat(this.reserves.isShareExhausted("a", true)).isFalse();
+        new Task("a", false, true).borrow();
+        new Task("a", false, true).borrow();
+        assertDenied(new Task("a", false, true));
+        occupy("b", 1);
+        assertDenied(new Task("b", false, true));
+        assertThat(this.pool.getHikariPoolMXBean().getActiveConnections()).isEqualTo(8);
     }
 
     @Test
@@ -142,9 +155,13 @@ class ConnectionBudgetTest {
         }
 
         Task(String type, boolean deferrable) {
+            this(type, deferrable, false);
+        }
+
+        Task(String type, boolean deferrable, boolean urgent) {
             ConnectionBudgetTest.this.tasks.add(this);
             this.thread.execute(() -> {
-                BackgroundScope.open(type, () -> deferrable);
+                BackgroundScope.open(type, urgent, () -> deferrable);
                 ConnectionBudgetTest.this.reserves.attach(null);
             });
         }
