@@ -217,6 +217,11 @@ public final class MessageInspector {
             if (own == null || (this.status != null && this.message.id().equals(this.status.admitted()))) {
                 return null;
             }
+            List<String> starved = this.inspection.snapshot.starved().get(this.message.receiver());
+            if (starved != null && starved.contains(this.type)) {
+                // The member rejects turns, so a higher limit would not help.
+                return null;
+            }
             // Between quick messages, a place is often free while the others await their
             // turns.
             boolean occupied = !Collections.disjoint(own.types(), this.inspection.snapshot.advancing())

@@ -152,7 +152,12 @@ final class ReceiverActivity {
                     .map(this::statusOf)
                     .filter((status) -> !status.equals(ReceiverStatus.idle(status.key())))
                     .toList(),
-                advancingTypes());
+                advancingTypes(), starvedTypes());
+    }
+
+    private List<String> starvedTypes() {
+        Set<String> limited = this.limits.current().byType().keySet();
+        return limited.stream().filter(this.members.connections()::lacksConnections).toList();
     }
 
     void receive(Inquiry inquiry) {
@@ -168,7 +173,7 @@ final class ReceiverActivity {
 
     /** Query the members of some receivers. This method blocks. */
     Snapshot inquire(List<ChildKey> keys) {
-        Snapshot snapshot = new Snapshot(new HashMap<>(), new HashSet<>());
+        Snapshot snapshot = new Snapshot(new HashMap<>(), new HashSet<>(), new HashMap<>());
         Map<MemberId, List<ChildKey>> shares = new HashMap<>();
         List<Member> all = this.members.view().members();
         all.forEach((member) -> shares.put(member.id(), new ArrayList<>()));
@@ -224,13 +229,16 @@ final class ReceiverActivity {
      *
      * @param receivers lacks those whose member has not responded
      * @param advancing the types of which an attempt has recently ended
+     * @param starved the types that lack connections on each receiver's member
      */
-    record Snapshot(Map<ChildKey, ReceiverStatus> receivers, Set<String> advancing) {
+    record Snapshot(Map<ChildKey, ReceiverStatus> receivers, Set<String> advancing,
+            Map<ChildKey, List<String>> starved) {
 
         private void add(List<ChildKey> requested, Activity activity) {
             requested.forEach((key) -> this.receivers.put(key, ReceiverStatus.idle(key)));
             activity.receivers().forEach((status) -> this.receivers.put(status.key(), status));
             this.advancing.addAll(activity.advancing());
+            requested.forEach((key) -> this.starved.put(key, activity.starved()));
         }
 
     }

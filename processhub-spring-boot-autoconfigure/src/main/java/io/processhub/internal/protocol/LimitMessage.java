@@ -64,8 +64,10 @@ public sealed interface LimitMessage extends Message {
      *
      * @param receivers those that are not simply idle
      * @param advancing the types of which an attempt has recently ended on the sender
+     * @param starved the limited types that lack database connections on the sender
      */
-    record Activity(long request, List<ReceiverStatus> receivers, List<String> advancing) implements LimitMessage {
+    record Activity(long request, List<ReceiverStatus> receivers, List<String> advancing,
+            List<String> starved) implements LimitMessage {
     }
 
     /**

@@ -17,6 +17,11 @@ public interface ConnectionPressure {
         return false;
     }
 
+    /** Return whether a type's share holds up its work, also between two retries. */
+    default boolean lacksConnections(String type) {
+        return false;
+    }
+
     /** Combine the observers of several pools. */
     static ConnectionPressure of(List<ConnectionPressure> pools) {
         return new ConnectionPressure() {
@@ -29,6 +34,11 @@ public interface ConnectionPressure {
             @Override
             public boolean isShareExhausted(String type, boolean urgent) {
                 return pools.stream().anyMatch((pool) -> pool.isShareExhausted(type, urgent));
+            }
+
+            @Override
+            public boolean lacksConnections(String type) {
+                return pools.stream().anyMatch((pool) -> pool.lacksConnections(type));
             }
 
         };

@@ -46,6 +46,9 @@ final class ConnectionBudget {
      */
     private static final long PAUSE = Duration.ofSeconds(1).toNanos();
 
+    /** How long a futile wait explains a backlog. It outlasts the delay of a retry. */
+    private static final long SHORTAGE = Duration.ofSeconds(5).toNanos();
+
     private final IntSupplier poolSize;
 
     private final List<Allocation> held = new ArrayList<>();
@@ -190,11 +193,20 @@ final class ConnectionBudget {
 
     /** Return whether more tasks of a type would only wait. */
     synchronized boolean isExhausted(String type, boolean urgent) {
-        Share share = new Share(type, urgent);
+        return isExhausted(new Share(type, urgent), PAUSE);
+    }
+
+    /** Return whether a type has recently waited in vain, and still has no room. */
+    synchronized boolean lacksConnections(String type) {
+        return isExhausted(new Share(type, false), SHORTAGE) || isExhausted(new Share(type, true), SHORTAGE);
+    }
+
+    private boolean isExhausted(Share share, long maxAge) {
         update();
         long now = Time.nanos();
-        this.deniedAt.entrySet().removeIf((denial) -> now - denial.getValue() > PAUSE || hasRoom(denial.getKey()));
-        return this.deniedAt.containsKey(share) || this.waiting.stream()
+        this.deniedAt.entrySet().removeIf((denial) -> now - denial.getValue() > SHORTAGE || hasRoom(denial.getKey()));
+        Long denied = this.deniedAt.get(share);
+        return (denied != null && now - denied <= maxAge) || this.waiting.stream()
             .anyMatch((permit) -> permit.share.equals(share) && now - permit.requestedAt > LONG_WAIT);
     }
 

@@ -112,6 +112,14 @@ public final class HikariReserves
             .anyMatch((reserve) -> reserve.budget().isExhausted(type, urgent));
     }
 
+    @Override
+    public boolean lacksConnections(String type) {
+        return this.reserves.values()
+            .stream()
+            .flatMap(Optional::stream)
+            .anyMatch((reserve) -> reserve.budget().lacksConnections(type));
+    }
+
     private boolean discover(@Nullable DataSource source) {
         return discover(source, (pool) -> this.reserves.computeIfAbsent(pool, this::reserveOf));
     }
