@@ -164,6 +164,15 @@ class SlowWorkClusterTest {
     }
 
     @Test
+    void nullReplacesThePreviousValue() {
+        Seen seen = watch(this.caller, "cleared");
+        sendNamed("cleared").publishProgress(null);
+        seen.expect(Status.RUNNING, null);
+        result("cleared").complete("done");
+        seen.expect(Status.COMPLETED, null);
+    }
+
+    @Test
     void alarmPublishesItsProgress() {
         Seen seen = watch(this.caller, "alarm");
         this.caller.entity(Task.class, "alarm").wake();
