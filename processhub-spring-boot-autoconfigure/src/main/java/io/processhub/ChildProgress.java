@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param <P> the type of the value
  * @param workId identifies the execution; each attempt of a message has its own ID
  * @param status whether the work is running, or how it has ended
- * @param value the latest value, or {@code null} if it could not be converted to the
- * watcher's type or transferred, which the hub logs
+ * @param value the latest value, or {@code null} if the work has cleared it, or if it
+ * could not be converted to the watcher's type or transferred, which the hub logs
  */
 public record ChildProgress<P>(String workId, Status status, @Nullable P value) {
 

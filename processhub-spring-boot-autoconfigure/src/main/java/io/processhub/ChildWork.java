@@ -1,5 +1,7 @@
 package io.processhub;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * One execution of a child's call, message, alarm, listener, scheduled method or
  * {@code run} method. Instances are thread-safe, so the method can pass its instance to
@@ -21,9 +23,10 @@ public interface ChildWork {
      * other value is copied at once, so the caller may modify it afterward. A value that
      * cannot be serialized, or exceeds {@code processhub.max-message-size}, causes a
      * warning and does not fail the work.
-     * @param value the whole progress, such as a percentage or the text so far
+     * @param value the whole progress, such as a percentage or the text so far, or
+     * {@code null} to clear the previous value
      */
-    void publishProgress(Object value);
+    void publishProgress(@Nullable Object value);
 
     /**
      * Return whether this work executes a message that has since been canceled, replaced

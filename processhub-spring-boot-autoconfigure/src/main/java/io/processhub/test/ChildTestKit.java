@@ -681,7 +681,7 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     /**
-     * Return every value that the child has
+     * Return every non-null value that the child has
      * {@linkplain io.processhub.ChildWork#publishProgress published as its progress}.
      * @param <P> the type of the values
      * @param valueType the class of the values

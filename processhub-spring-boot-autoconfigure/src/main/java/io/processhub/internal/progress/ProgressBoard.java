@@ -16,6 +16,7 @@ import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogThrottle;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** The running work of one member that has published its progress. Thread-safe. */
@@ -72,7 +73,10 @@ public final class ProgressBoard {
     }
 
     /** Serialize a value now if it could change, and otherwise when it is needed. */
-    Supplier<Optional<Json>> capture(ChildKey key, Object given) {
+    Supplier<Optional<Json>> capture(ChildKey key, @Nullable Object given) {
+        if (given == null) {
+            return () -> Optional.of(new Json("null"));
+        }
         Object value = (given instanceof StringBuilder || given instanceof StringBuffer) ? given.toString() : given;
         if (ValueJson.PLAIN.areShared(value)) {
             return () -> write(key, value);

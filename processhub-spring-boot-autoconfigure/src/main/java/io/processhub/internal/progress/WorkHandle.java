@@ -54,8 +54,8 @@ public final class WorkHandle implements ChildWork {
     }
 
     @Override
-    public void publishProgress(Object progress) {
-        Supplier<Optional<Json>> captured = board().capture(this.key, Objects.requireNonNull(progress, "value"));
+    public void publishProgress(@Nullable Object progress) {
+        Supplier<Optional<Json>> captured = board().capture(this.key, progress);
         synchronized (this) {
             if (isRunning()) {
                 if (this.value == null) {
