@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
+import io.processhub.ChildWork;
 import io.processhub.Hook;
 import io.processhub.HookRegistry;
 import io.processhub.HubMessage;
@@ -313,6 +314,32 @@ class InterruptedCodeClusterTest {
         this.cluster.hub()
             .send(HubMessage.toChild(Accounts.Account.class, to.id(), (a) -> a.transactional(name)).named("work"));
         return to;
+    }
+
+    @Test
+    void workIsNotBlockedWhileItPublishesProgressButStillTimesOut() {
+        CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
+        CompletableFuture<ChildWork> streaming = new CompletableFuture<>();
+        AtomicBoolean blocked = new AtomicBoolean();
+        send(this.cluster.create("ordinary"), (a) -> {
+            streaming.complete(a.child().currentWork());
+            Outlasting.CLEAR_FLAG.awaitInterrupt();
+            blocked.set(true);
+        });
+        await().until(streaming::isDone);
+        List<ChildWork> running = new CopyOnWriteArrayList<>(List.of(streaming.join()));
+        // This timeout is longer than blocked-after, and begins later.
+        Thread.startVirtualThread(() -> send(this.cluster.create("durable"), (a) -> {
+            running.add(a.child().currentWork());
+            Outlasting.CLEAR_FLAG.awaitInterrupt();
+            timedOut.complete(true);
+        }));
+        await().until(() -> {
+            running.forEach((work) -> work.publishProgress("more"));
+            return timedOut.isDone();
+        });
+        assertThat(blocked).isFalse();
+        this.cluster.advanceUntil(blocked::get);
     }
 
     @Test
