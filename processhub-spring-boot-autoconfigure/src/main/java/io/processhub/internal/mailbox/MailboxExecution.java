@@ -129,7 +129,9 @@ abstract sealed class MailboxExecution extends Execution permits CallExecution, 
 
     @Override
     protected final ExecutionMonitor.Watch watch() {
-        return owner().monitor().watch(owner().key(), operation(), timeout(), this.callee.owner()::restart);
+        return owner().monitor()
+            .watch(owner().key(), operation(), timeout(), this.callee.owner()::restart,
+                    this.piece.handle()::takeProgress);
     }
 
     @Override

@@ -87,17 +87,20 @@ public final class ExecutionMonitor {
 
     /** Monitor an operation that is not reported before the given time has elapsed. */
     public Watch watch(ChildKey key, String operation, Duration expected) {
-        return add(new Watch(key, operation, null, expected));
+        return add(new Watch(key, operation, null, expected, () -> false));
     }
 
     /**
      * Monitor an operation on the current thread until the returned handle is closed.
      * @param timeout the operation's own timeout, which does not count as blocked time
      * @param restart restarts the child
+     * @param progressed whether the operation has made progress since the last check,
+     * which cannot extend a timeout
      */
-    public Watch watch(ChildKey key, String operation, @Nullable Duration timeout, Runnable restart) {
+    public Watch watch(ChildKey key, String operation, @Nullable Duration timeout, Runnable restart,
+            BooleanSupplier progressed) {
         Duration expected = (timeout != null) ? timeout.plus(this.settings.blockedAfter()) : Duration.ZERO;
-        return add(new Watch(key, operation, restart, expected));
+        return add(new Watch(key, operation, restart, expected, (timeout != null) ? () -> false : progressed));
     }
 
     private Watch add(Watch watch) {
@@ -159,6 +162,7 @@ public final class ExecutionMonitor {
 
     private void reportBlocked() {
         long now = this.clock.nanos();
+        this.watches.forEach((watch) -> watch.recordProgress(now));
         // Report an operation only if two checks have seen it, in case its timeout is
         // shorter than a pause counts.
         List<Watch> overdue = this.watches.stream()
@@ -353,7 +357,9 @@ public final class ExecutionMonitor {
 
         private final Thread thread = Thread.currentThread();
 
-        private final long since = ExecutionMonitor.this.clock.nanos();
+        private final BooleanSupplier progressed;
+
+        private volatile long since = ExecutionMonitor.this.clock.nanos();
 
         private final long blockedAfter;
 
@@ -361,11 +367,20 @@ public final class ExecutionMonitor {
 
         private boolean reported;
 
-        private Watch(ChildKey key, String operation, @Nullable Runnable restart, Duration expected) {
+        private Watch(ChildKey key, String operation, @Nullable Runnable restart, Duration expected,
+                BooleanSupplier progressed) {
             this.blockedAfter = Math.max(ExecutionMonitor.this.settings.blockedAfter().toNanos(), expected.toNanos());
             this.key = key;
             this.operation = operation;
             this.restart = restart;
+            this.progressed = progressed;
+        }
+
+        private void recordProgress(long now) {
+            if (this.progressed.getAsBoolean()) {
+                this.since = now;
+                this.reported = false;
+            }
         }
 
         private BlockedCode describe() {

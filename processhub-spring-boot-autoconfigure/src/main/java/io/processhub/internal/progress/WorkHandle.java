@@ -26,6 +26,8 @@ public final class WorkHandle implements ChildWork {
 
     private volatile boolean failed;
 
+    private volatile boolean progressed;
+
     private volatile BooleanSupplier canceled = () -> false;
 
     private ChildProgress.Status status = ChildProgress.Status.RUNNING;
@@ -62,9 +64,19 @@ public final class WorkHandle implements ChildWork {
                     this.number = board().add(this);
                 }
                 this.value = captured;
+                this.progressed = true;
                 board().changed(this);
             }
         }
+    }
+
+    /** Return whether a value has been published since the last call. Takes no lock. */
+    public boolean takeProgress() {
+        if (!this.progressed) {
+            return false;
+        }
+        this.progressed = false;
+        return true;
     }
 
     public void canceledIf(BooleanSupplier condition) {
