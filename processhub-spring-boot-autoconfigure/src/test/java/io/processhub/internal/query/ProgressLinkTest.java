@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildProgress.Status;
+import io.processhub.Json;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.progress.ProgressBoard;
 import io.processhub.internal.progress.WorkHandle;
@@ -97,6 +98,45 @@ class ProgressLinkTest {
         roundTrip();
         this.watches.connect(Set.of(), this.watcher::announce);
         await().untilAsserted(() -> assertThat(this.seen).endsWith("LOST half"));
+    }
+
+    private void report(String node, String work, Status status) {
+        this.watches.receive(node, new ProgressExchange.Snapshot(KEY,
+                List.of(new Report(work, "run", status, new Json("\"" + work + "\"")))));
+    }
+
+    private void expect(String latest) {
+        await().untilAsserted(() -> assertThat(this.seen).endsWith(latest));
+    }
+
+    private void loseFirstAttempt() {
+        this.watches.connect(Set.of("source", "other"), this.watcher::announce);
+        report("source", "first", Status.RUNNING);
+        this.watches.lost("source");
+        expect("LOST first");
+    }
+
+    @Test
+    void lostWorkDoesNotOverrideItsSuccessor() {
+        loseFirstAttempt();
+        report("other", "retry", Status.COMPLETED);
+        report("source", "first", Status.RUNNING);
+        report("source", "first", Status.FAILED);
+        report("other", "next", Status.RUNNING);
+        expect("RUNNING next");
+        assertThat(this.seen).endsWith("LOST first", "COMPLETED retry", "RUNNING next");
+    }
+
+    @Test
+    void lostWorkReturnsIfItHasNoSuccessorOrOutlastsIt() {
+        loseFirstAttempt();
+        report("source", "first", Status.RUNNING);
+        expect("RUNNING first");
+        this.watches.lost("source");
+        report("other", "copy", Status.RUNNING);
+        report("other", "copy", Status.LOST);
+        report("source", "first", Status.RUNNING);
+        assertThat(this.watches.read(KEY)).extracting(Report::workId).containsExactly("first");
     }
 
     @Test
