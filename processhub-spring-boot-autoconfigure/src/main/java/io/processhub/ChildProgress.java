@@ -38,7 +38,8 @@ public record ChildProgress<P>(String workId, Status status, @Nullable P value) 
         /**
          * The outcome is unknown, because the work's member is no longer reachable, or
          * the child was stopped or moved before its {@code run} method or a future had
-         * finished. Work that outlasts a network partition is reported as running again.
+         * finished. Work that outlasts a network partition is reported as running again,
+         * unless another execution of its method has replaced it.
          */
         LOST
 

@@ -135,6 +135,8 @@ public final class ProgressWatches {
 
         private final Map<String, List<Report>> runningByNode = new LinkedHashMap<>();
 
+        private final LostWork lost = new LostWork();
+
         /** The nodes that have not sent their first snapshot. */
         private final Set<String> awaited;
 
@@ -150,9 +152,13 @@ public final class ProgressWatches {
             return this.runningByNode.values().stream().flatMap(List::stream).toList();
         }
 
-        void update(String node, List<Report> reports) {
+        void update(String node, List<Report> received) {
             Map<String, Report> missing = new LinkedHashMap<>();
             this.runningByNode.getOrDefault(node, List.of()).forEach((report) -> missing.put(report.workId(), report));
+            List<Report> reports = received.stream()
+                .filter((report) -> missing.containsKey(report.workId()) || this.lost.admit(report))
+                .toList();
+            reports.stream().filter((report) -> !report.isRunning()).forEach(this.lost::ended);
             for (Report report : reports) {
                 if (!report.equals(missing.remove(report.workId()))) {
                     offer(report);
@@ -162,7 +168,9 @@ public final class ProgressWatches {
             this.runningByNode.values().removeIf(List::isEmpty);
             if (!missing.isEmpty()) {
                 missing.values().forEach((report) -> offer(report.lost()));
+                missing.values().forEach(this.lost::add);
                 // The next attempt may have been reported before this loss.
+                running().forEach(this.lost::replaceWith);
                 running().forEach(this::offer);
             }
             if (this.awaited.remove(node) && this.awaited.isEmpty()) {
