@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
 
+import io.processhub.internal.progress.ClaimStatus;
 import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.StateOwner;
@@ -62,6 +63,9 @@ public final class ExecutionState implements StateOwner {
     private volatile boolean fenced;
 
     private volatile boolean lostLease;
+
+    /** Whether it was stopped at once. Its member may get a new lease before it ends. */
+    private volatile boolean aborted;
 
     /**
      * The {@link Time#leaseNanos()} at which this child must stop even if the member's
@@ -203,8 +207,18 @@ public final class ExecutionState implements StateOwner {
         return this.fenced || this.lease.isExpired() || isLimited();
     }
 
+    /** Return the status of the claim, without waiting for a renewal. */
+    ClaimStatus claimStatus() {
+        boolean expired = this.lease.isExpired();
+        if (this.fenced || this.aborted || isLimited() || (expired && !isRunning())) {
+            return ClaimStatus.REVOKED;
+        }
+        return expired ? ClaimStatus.UNCONFIRMED : ClaimStatus.HELD;
+    }
+
     /** Stop the incarnation and interrupt it immediately. */
     synchronized void stop() {
+        this.aborted = true;
         markStopping();
         this.pending = null;
         if (!attach()) {

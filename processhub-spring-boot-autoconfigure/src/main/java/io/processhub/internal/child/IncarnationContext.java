@@ -211,7 +211,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
                     + "'. Call currentWork() at the beginning of a call, message, alarm or run method,"
                     + " and pass the result to other threads.");
         }
-        return current.publishingTo(this.progress);
+        return current.publishingTo(this.progress, this.executionState::claimStatus);
     }
 
     @Override

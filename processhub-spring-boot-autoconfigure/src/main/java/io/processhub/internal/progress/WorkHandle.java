@@ -30,6 +30,8 @@ public final class WorkHandle implements ChildWork {
 
     private volatile BooleanSupplier canceled = () -> false;
 
+    private volatile Supplier<ClaimStatus> claim = () -> ClaimStatus.HELD;
+
     private ChildProgress.Status status = ChildProgress.Status.RUNNING;
 
     private @Nullable Supplier<Optional<Json>> value;
@@ -46,9 +48,15 @@ public final class WorkHandle implements ChildWork {
     }
 
     /** Return this work for the application's use. */
-    public ChildWork publishingTo(ProgressBoard target) {
+    public ChildWork publishingTo(ProgressBoard target, Supplier<ClaimStatus> claimStatus) {
+        this.claim = claimStatus;
         this.board = target;
         return this;
+    }
+
+    /** Return the status of the claim on which the reports depend. Takes no lock. */
+    public ClaimStatus claim() {
+        return this.claim.get();
     }
 
     private ProgressBoard board() {
@@ -57,6 +65,10 @@ public final class WorkHandle implements ChildWork {
 
     @Override
     public void publishProgress(@Nullable Object progress) {
+        if (claim() == ClaimStatus.REVOKED) {
+            end(ChildProgress.Status.LOST);
+            return;
+        }
         Supplier<Optional<Json>> captured = board().capture(this.key, progress);
         synchronized (this) {
             if (isRunning()) {
@@ -102,6 +114,10 @@ public final class WorkHandle implements ChildWork {
     public synchronized void end(ChildProgress.Status outcome) {
         if (isRunning()) {
             this.status = outcome;
+            if (outcome == ChildProgress.Status.COMPLETED || claim() == ClaimStatus.HELD) {
+                // This outcome remains true, whatever happens to the instance.
+                this.claim = () -> ClaimStatus.HELD;
+            }
             if (this.value != null) {
                 board().remove(this);
                 board().changed(this);

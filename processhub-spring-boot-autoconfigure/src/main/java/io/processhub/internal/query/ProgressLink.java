@@ -3,6 +3,7 @@ package io.processhub.internal.query;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.processhub.ChildKey;
 import io.processhub.Json;
+import io.processhub.internal.progress.ClaimStatus;
 import io.processhub.internal.progress.ProgressBoard;
 import io.processhub.internal.progress.WorkHandle;
 import io.processhub.internal.protocol.ProgressExchange;
@@ -61,6 +63,9 @@ final class ProgressLink {
 
     private List<Snapshot> unacknowledged = List.of();
 
+    /** The work in the unacknowledged batch, by its ID. */
+    private Map<String, WorkHandle> batchWork = Map.of();
+
     private long sentAt;
 
     private boolean sendsBatch;
@@ -90,7 +95,7 @@ final class ProgressLink {
             interest.lastEnded.set(work);
         }
         synchronized (this) {
-            return this.outdated.add(work.key()) && this.unacknowledged.isEmpty();
+            return (this.outdated.add(work.key()) && this.unacknowledged.isEmpty()) || this.sendsBatch;
         }
     }
 
@@ -104,7 +109,7 @@ final class ProgressLink {
                 this.outdated.add(key);
             }
             if (exchange.acknowledged() == this.batch) {
-                this.unacknowledged = List.of();
+                dropBatch();
             }
             // Only a message causes a repetition, so a frozen node is sent nothing more.
             this.sendsBatch |= !this.unacknowledged.isEmpty() && Time.since(this.sentAt).compareTo(REPEAT_AFTER) > 0;
@@ -130,37 +135,55 @@ final class ProgressLink {
         this.interests.values().removeIf((interest) -> Time.hasPassed(interest.expiry));
         this.outdated.retainAll(this.interests.keySet());
         if (this.interests.isEmpty()) {
-            this.unacknowledged = List.of();
+            dropBatch();
         }
+    }
+
+    private void dropBatch() {
+        this.unacknowledged = List.of();
+        this.batchWork = Map.of();
     }
 
     /** Return what to send now, if anything. */
     @Nullable ProgressExchange next() {
-        List<Snapshot> snapshots = takeSnapshots();
+        Map<String, WorkHandle> included = new HashMap<>();
+        List<Snapshot> snapshots = takeSnapshots(included);
         synchronized (this) {
             if (!snapshots.isEmpty()) {
                 this.batch++;
                 this.unacknowledged = snapshots;
+                this.batchWork = included;
                 this.sendsBatch = true;
             }
-            if (!this.sendsBatch && !this.owesAcknowledgment && this.unannounced.isEmpty()) {
+            // The next change or message sends a batch that has waited for the lease.
+            boolean sends = this.sendsBatch
+                    && this.batchWork.values().stream().noneMatch((work) -> work.claim() == ClaimStatus.UNCONFIRMED);
+            if (!sends && !this.owesAcknowledgment && this.unannounced.isEmpty()) {
                 return null;
             }
             List<ChildKey> watched = new ArrayList<>();
             List<ChildKey> ended = new ArrayList<>();
             this.unannounced.forEach((key) -> (this.watches.keys().contains(key) ? watched : ended).add(key));
             ProgressExchange exchange = new ProgressExchange(watched, ended, this.batch,
-                    this.sendsBatch ? this.unacknowledged : List.of(), this.received);
-            this.sentAt = this.sendsBatch ? Time.nanos() : this.sentAt;
+                    sends ? this.unacknowledged.stream().map(this::markRevoked).toList() : List.of(), this.received);
+            this.sentAt = sends ? Time.nanos() : this.sentAt;
             this.unannounced.clear();
-            this.sendsBatch = false;
+            this.sendsBatch &= !sends;
             this.owesAcknowledgment = false;
             return exchange;
         }
     }
 
+    /** Applied at each sending, because a batch can be older than an eviction. */
+    private Snapshot markRevoked(Snapshot snapshot) {
+        return new Snapshot(snapshot.key(), snapshot.reports().stream().map((report) -> {
+            WorkHandle work = this.batchWork.get(report.workId());
+            return (work != null && work.claim() == ClaimStatus.REVOKED) ? report.lost() : report;
+        }).toList());
+    }
+
     /** Holds no lock, because children must not wait while values are serialized. */
-    private List<Snapshot> takeSnapshots() {
+    private List<Snapshot> takeSnapshots(Map<String, WorkHandle> included) {
         List<Snapshot> snapshots = new ArrayList<>();
         long length = 0;
         // A child that changes meanwhile waits for the next batch.
@@ -169,7 +192,7 @@ final class ProgressLink {
             ChildKey key = pollOutdated();
             Interest interest = (key != null) ? this.interests.get(key) : null;
             if (key != null && interest != null) {
-                List<Report> reports = interest.report(this.board.runningOf(key));
+                List<Report> reports = interest.report(this.board.runningOf(key), included);
                 snapshots.add(new Snapshot(key, reports));
                 length += OVERHEAD + reports.stream().mapToLong(ProgressLink::lengthOf).sum();
             }
@@ -201,13 +224,14 @@ final class ProgressLink {
 
         private long expiry;
 
-        List<Report> report(List<WorkHandle> running) {
+        List<Report> report(List<WorkHandle> running, Map<String, WorkHandle> included) {
             this.reported.addAll(running);
             Optional.ofNullable(this.lastEnded.get()).ifPresent(this.reported::add);
             List<Report> reports = new ArrayList<>();
             for (WorkHandle work : List.copyOf(this.reported)) {
                 Report report = work.report();
                 reports.add(report);
+                included.put(report.workId(), work);
                 if (!report.isRunning()) {
                     this.reported.remove(work);
                     this.lastEnded.compareAndSet(work, null);

@@ -12,6 +12,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildProgress.Status;
 import io.processhub.Json;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.progress.ClaimStatus;
 import io.processhub.internal.progress.ProgressBoard;
 import io.processhub.internal.progress.WorkHandle;
 import io.processhub.internal.protocol.ProgressExchange;
@@ -38,6 +39,8 @@ class ProgressLinkTest {
 
     private final List<String> seen = new CopyOnWriteArrayList<>();
 
+    private ClaimStatus claim = ClaimStatus.HELD;
+
     @BeforeEach
     void subscribe() {
         this.board.onChange(this.source::changed);
@@ -61,7 +64,7 @@ class ProgressLinkTest {
 
     private WorkHandle begin(Object value) {
         WorkHandle work = new WorkHandle(KEY, "run");
-        work.publishingTo(this.board).publishProgress(value);
+        work.publishingTo(this.board, () -> this.claim).publishProgress(value);
         return work;
     }
 
@@ -137,6 +140,46 @@ class ProgressLinkTest {
         report("other", "copy", Status.LOST);
         report("source", "first", Status.RUNNING);
         assertThat(this.watches.read(KEY)).extracting(Report::workId).containsExactly("first");
+    }
+
+    @Test
+    void progressWaitsForTheRenewalOfAnExpiredLease() {
+        WorkHandle work = begin("before");
+        roundTrip();
+        this.claim = ClaimStatus.UNCONFIRMED;
+        work.publishProgress("during");
+        assertThat(this.source.next()).isNull();
+        this.claim = ClaimStatus.HELD;
+        work.publishProgress("after");
+        assertThat(this.source.changed(work)).isTrue();
+        work.end();
+        roundTrip();
+        roundTrip();
+        expect("COMPLETED after");
+        assertThat(this.seen).noneMatch((update) -> update.startsWith("LOST"));
+    }
+
+    @Test
+    void evictedWorkIsNotReportedAgainEvenByARepeatedBatch() {
+        WorkHandle work = begin("before");
+        roundTrip();
+        work.publishProgress("undelivered");
+        assertThat(this.source.next()).isNotNull();
+        this.watches.lost("source");
+        expect("LOST before");
+
+        this.claim = ClaimStatus.REVOKED;
+        Time.advance(Duration.ofSeconds(4));
+        this.watcher.announce(KEY);
+        roundTrip();
+        assertThat(this.watches.read(KEY)).isEmpty();
+        work.publishProgress("evicted");
+        work.fail();
+        work.end();
+        roundTrip();
+        report("source", "next", Status.RUNNING);
+        expect("RUNNING next");
+        assertThat(this.seen).endsWith("LOST before", "RUNNING next");
     }
 
     @Test
