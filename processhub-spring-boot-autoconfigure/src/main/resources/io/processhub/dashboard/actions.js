@@ -108,9 +108,14 @@ export const retryMessage = (context, { id, method, receiver }) => confirmed(con
   `${method} is delivered to ${receiver} again. Later messages from the same sender may already have taken effect.`,
   "retry-message", { id }, "The message is pending again.");
 
-export const discardMessage = (context, { id, slot, state, method, receiver, compensation }) => confirmed(context, "Discard", `message ${id}`,
-  `${method} will never be delivered to ${receiver}${state === "PENDING" ? ", unless it is already running" : ""}. ${compensation && state === "PENDING" ? "Its onFailure message is not sent either. " : ""}This cannot be undone.`,
-  "discard-message", { id, slot: slot ?? undefined }, "Discarded the message.", { class: "danger" });
+export const discardMessage = (context, { id, slot, state, cause, method, receiver, compensation }) => offer(context, "Discard", `message ${id}`, async () => {
+  const interrupt = h("select", { id: "interrupt" }, h("option", { value: "" }, "Let it finish"), h("option", { value: "true" }, "Interrupt it"));
+  if (await ask(`Discard message ${id}?`,
+    `${method} will never be delivered to ${receiver}${state === "PENDING" ? ", unless it is already running" : ""}. ${compensation && state === "PENDING" ? "Its onFailure message is not sent either. " : ""}This cannot be undone.`,
+    "Discard", ...(cause === "RUNNING" ? [h("label", {}, "Running method", interrupt)] : []))) {
+    perform(context, "discard-message", { id, slot: slot ?? undefined, interrupt: interrupt.value || undefined }, "Discarded the message.");
+  }
+}, { class: "danger" });
 
 /** Offer to retry and discard all dead letters that match a search. */
 export function retryOrDiscardAll(context, search) {
