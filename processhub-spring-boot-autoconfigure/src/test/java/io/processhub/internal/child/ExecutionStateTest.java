@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
+import io.processhub.internal.progress.ClaimStatus;
 import io.processhub.internal.time.MonotonicClock;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,16 @@ class ExecutionStateTest {
 
     private void renew() {
         this.lease.renew(this.clock.instant().plusSeconds(60));
+    }
+
+    @Test
+    void newLeaseDoesNotRestoreTheClaimOfAnAbortedChild() {
+        assertThat(this.state.claimStatus()).isEqualTo(ClaimStatus.UNCONFIRMED);
+        renew();
+        assertThat(this.state.claimStatus()).isEqualTo(ClaimStatus.HELD);
+        this.state.stop();
+        renew();
+        assertThat(this.state.claimStatus()).isEqualTo(ClaimStatus.REVOKED);
     }
 
     @Test
