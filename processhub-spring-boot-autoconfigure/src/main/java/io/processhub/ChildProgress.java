@@ -24,7 +24,7 @@ public record ChildProgress<P>(String workId, Status status, @Nullable P value) 
         COMPLETED,
 
         /**
-         * The method has thrown an exception, or its commit was not confirmed. A message
+         * The method has thrown an exception, or its commit has failed. A message
          * or an alarm may be attempted again.
          */
         FAILED,

@@ -75,7 +75,7 @@ public final class ProgressBoard {
     /** Serialize a value now if it could change, and otherwise when it is needed. */
     Supplier<Optional<Json>> capture(ChildKey key, @Nullable Object given) {
         if (given == null) {
-            return () -> Optional.of(new Json("null"));
+            return () -> Optional.of(Json.NULL);
         }
         Object value = (given instanceof StringBuilder || given instanceof StringBuffer) ? given.toString() : given;
         if (ValueJson.PLAIN.areShared(value)) {

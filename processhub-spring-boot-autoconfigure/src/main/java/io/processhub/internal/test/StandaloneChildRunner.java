@@ -328,7 +328,7 @@ public final class StandaloneChildRunner {
         return this.progress.stream()
             .map((value) -> value
                 .orElseThrow(() -> new AssertionError("a published value cannot be serialized; see the log")))
-            .filter((value) -> !value.text().equals("null"))
+            .filter((value) -> !value.equals(Json.NULL))
             .map((value) -> (P) Objects.requireNonNull(this.json.readReply(value.text(), type)))
             .toList();
     }
