@@ -24,8 +24,8 @@ public record ChildProgress<P>(String workId, Status status, @Nullable P value) 
         COMPLETED,
 
         /**
-         * The method has thrown an exception, or its commit has failed. A message
-         * or an alarm may be attempted again.
+         * The method has thrown an exception, or its commit has failed. A message or an
+         * alarm may be attempted again.
          */
         FAILED,
 
