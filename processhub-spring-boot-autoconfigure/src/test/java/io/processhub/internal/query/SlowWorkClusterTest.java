@@ -346,6 +346,30 @@ class SlowWorkClusterTest {
         assertCommitsWithoutInterrupt("predecessor", "predecessor");
     }
 
+    @Test
+    void erasureRemovesTheCompensationsThatAnEntityHasWritten() {
+        Stream.of("author", "author-2")
+            .forEach((id) -> this.worker.entity(Task.class, id, CallOptions.defaults().withTimeout(TestApplications.LONG))
+                .sendRejected());
+        ChildWork erased = awaitWork("undo-author");
+        ChildWork spared = awaitWork("undo-author-2");
+
+        CompletableFuture<?> erasure = this.caller.erase(ErasureSelector.ofEntity("task", "author"));
+        await().until(erased::isCanceled);
+        result("undo-author").completeExceptionally(new IllegalStateException("expected"));
+        TestApplications.get(erasure);
+
+        assertThat(statusesOf("undo-author")).isEmpty();
+        assertThat(spared.isCanceled()).isFalse();
+        result("undo-author-2").complete("");
+    }
+
+    private List<String> statusesOf(String id) {
+        return this.cluster.jdbc()
+            .queryForList("select status from PROCESSHUB_MESSAGE where receiver = ?", String.class,
+                    "@entity/task/" + id);
+    }
+
     private void assertCommitsWithoutInterrupt(String id, String step) {
         MessageStore store = delivery().requireDatabase().messages();
         assertThat(store.findWithdrawn(Stream.ofNullable(store.find(slotOf(id) + StoredMessage.RUNNING)).toList()))
@@ -436,6 +460,20 @@ class SlowWorkClusterTest {
 
         void cancel(String id);
 
+        void sendRejected();
+
+        void reject() throws Refused;
+
+    }
+
+    public static class Refused extends Exception {
+
+        private static final long serialVersionUID = 1L;
+
+        public Refused(String message) {
+            super(message);
+        }
+
     }
 
     record Note(String text) {
@@ -461,6 +499,17 @@ class SlowWorkClusterTest {
             this.child.currentWork().publishProgress(step);
             running.put(step, this.child.currentWork());
             return result(step);
+        }
+
+        @Override
+        public void sendRejected() {
+            String undo = "undo-" + this.child.entityId();
+            this.hub.send(HubMessage.toEntity(Task.class, "rejecting", Task::reject).onFailure(message(undo, undo)));
+        }
+
+        @Override
+        public void reject() throws Refused {
+            throw new Refused("expected");
         }
 
         @Override
