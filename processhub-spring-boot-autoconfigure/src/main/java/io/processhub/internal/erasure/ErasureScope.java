@@ -57,7 +57,8 @@ public record ErasureScope(ErasureSelector selector) implements ErasureHolds.Sel
 
     boolean hasMessage(String sender, String receiver, String context) {
         String group = this.selector.group();
-        return (group != null) ? group.equals(StoredGroup.in(context)) : hasEntity(sender) || hasEntity(receiver);
+        return (group != null) ? group.equals(StoredGroup.in(context))
+                : hasEntity(sender) || hasEntity(receiver) || hasOrigin(context);
     }
 
     boolean hasCompensation(@Nullable String json) {

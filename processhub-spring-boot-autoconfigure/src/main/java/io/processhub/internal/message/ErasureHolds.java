@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.StoredOrigin;
 import io.processhub.internal.time.Time;
 
 /**
@@ -40,6 +41,12 @@ public final class ErasureHolds {
          * Return whether a child ID or the name of a sender is that of a selected entity.
          */
         boolean hasEntity(String child);
+
+        /** Return whether a context is that of a selected entity's compensation. */
+        default boolean hasOrigin(String context) {
+            String origin = StoredOrigin.in(context);
+            return origin != null && hasEntity(origin);
+        }
 
         /** Return whether messages are selected, given the hash of their group. */
         boolean hasMessages(String sender, String receiver, String groupKey);
@@ -77,7 +84,8 @@ public final class ErasureHolds {
     }
 
     boolean holds(StoredMessage message) {
-        return !this.holds.isEmpty() && holds(message.sender(), message.receiver(), MessageEncoder.groupKeyOf(message));
+        return !this.holds.isEmpty() && (holds(message.sender(), message.receiver(), MessageEncoder.groupKeyOf(message))
+                || anyMatch((selection) -> selection.hasOrigin(message.context())));
     }
 
     boolean holds(String sender, ChildKey receiver, String groupKey) {

@@ -25,6 +25,7 @@ import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.StoredGroup;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Invocation;
+import io.processhub.internal.store.StoredOrigin;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.KotlinMethods;
 import org.jspecify.annotations.Nullable;
@@ -171,6 +172,7 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
         }
         Map<String, String> context = contextOf(failed);
         context.put(MessageAttempt.FAILURE, cause);
+        context.put(StoredOrigin.ENTRY, failed.sender());
         String id = TextDigest.of(failed.id()).toString();
         return new StoredMessage(id, id, failed.call().receiver(), call, null, ValueJson.PLAIN.write(context, CONTEXT),
                 now, 0, StoredMessage.Status.PENDING, 0, null);

@@ -16,6 +16,7 @@ import io.processhub.internal.size.Size;
 import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.ErasureStore.Section;
 import io.processhub.internal.store.SharedRequests;
+import io.processhub.internal.store.StoredOrigin;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
@@ -164,6 +165,8 @@ final class MessageSearch {
         Sql sql = new Sql(" and (status = 'PAUSE' and (").each(inJson, "position(? in args) > 0", " or ", List::of)
             .add(") or compensation is not null and (")
             .each(inJson, "position(? in compensation) > 0", " or ", List::of)
+            .add(") or position(? in context) > 0 and (", StoredOrigin.ENTRY)
+            .each(inJson, "position(? in context) > 0", " or ", List::of)
             .add(")");
         List<String> entities = new ArrayList<>();
         for (ErasureSelector selector : selectors) {
