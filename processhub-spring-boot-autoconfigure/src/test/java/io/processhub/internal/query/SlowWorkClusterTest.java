@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
 import javax.sql.DataSource;
 
 import io.processhub.AlarmListener;
@@ -30,6 +31,7 @@ import io.processhub.HubEntity;
 import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.MessageIncidentEvent;
+import io.processhub.MessagePostponedException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.StateWatch;
@@ -364,6 +366,33 @@ class SlowWorkClusterTest {
         result("undo-author-2").complete("");
     }
 
+    /** An erasure neither notifies nor awaits a member that has been evicted. */
+    @Test
+    void messageThatWasErasedUnnoticedSetsNoPause() {
+        String id = this.caller
+            .send(HubMessage.toEntity(Task.class, "frozen", (task) -> task.postponeAfter("frozen")).inGroup("frozen"));
+        awaitWork("frozen");
+        this.cluster.jdbc().update("delete from PROCESSHUB_MESSAGE where id = ?", id);
+        Stream.of("frozen", "thawed").forEach((step) -> result(step).complete(""));
+
+        this.caller.send(message("frozen", "thawed"));
+        awaitWork("thawed");
+        assertThat(this.worker.messagePauses()).isEmpty();
+    }
+
+    @Test
+    void compensationThatWasErasedUnnoticedIsNotSent() {
+        String id = this.caller.send(HubMessage.toEntity(Task.class, "stale", (task) -> task.rejectAfter("stale"))
+            .onFailure(message("unsent", "unsent")));
+        awaitWork("stale");
+        this.cluster.jdbc().update("update PROCESSHUB_MESSAGE set compensation = null where id = ?", id);
+        result("stale").complete("");
+
+        await().untilAsserted(() -> assertThat(statusesOf("stale")).containsExactly("DEAD"));
+        assertThat(statusesOf("unsent")).isEmpty();
+        new MessageOperations(operated()).discard(id, null);
+    }
+
     private List<String> statusesOf(String id) {
         return this.cluster.jdbc()
             .queryForList("select status from PROCESSHUB_MESSAGE where receiver = ?", String.class,
@@ -464,6 +493,10 @@ class SlowWorkClusterTest {
 
         void reject() throws Refused;
 
+        void rejectAfter(String step) throws Refused;
+
+        void postponeAfter(String step);
+
     }
 
     public static class Refused extends Exception {
@@ -510,6 +543,18 @@ class SlowWorkClusterTest {
         @Override
         public void reject() throws Refused {
             throw new Refused("expected");
+        }
+
+        @Override
+        public void rejectAfter(String step) throws Refused {
+            perform(step);
+            reject();
+        }
+
+        @Override
+        public void postponeAfter(String step) {
+            perform(step);
+            throw new MessagePostponedException(Duration.ofDays(1), MessagePostponedException.Extent.GROUP);
         }
 
         @Override
