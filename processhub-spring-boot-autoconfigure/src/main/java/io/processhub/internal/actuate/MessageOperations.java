@@ -238,7 +238,7 @@ public record MessageOperations(OperatedHub hub, boolean interrupts) {
     }
 
     private static List<MessageChange> revival(StoredMessage dead) {
-        return List.of(new MessageChange.Consume(dead),
+        return List.of(new MessageChange.Require(dead), new MessageChange.Consume(dead),
                 new MessageChange.Send(dead.as(StoredMessage.Status.PENDING, 0, null)));
     }
 

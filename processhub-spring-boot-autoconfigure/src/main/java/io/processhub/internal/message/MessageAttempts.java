@@ -1,6 +1,7 @@
 package io.processhub.internal.message;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -207,13 +208,33 @@ final class MessageAttempts {
         int attempts = message.attempts() + 1;
         String note = AttemptNote.of(outcome).encode(attempts, 0);
         if (outcome.verdict() == Verdict.ABANDONED) {
-            reportGivingUp(message, outcome.cause(), false);
-            // The receiver's own transaction has stored the dead letter.
-            this.inboxes.store().updateNote(message.as(StoredMessage.Status.DEAD, attempts, null).withNote(note));
+            // The receiver's own transaction has stored the dead letter, unless the
+            // message has been discarded or erased.
+            if (this.inboxes.store().find(message.id()) != null) {
+                reportGivingUp(message, outcome.cause(), false);
+                this.inboxes.store().updateNote(message.as(StoredMessage.Status.DEAD, attempts, null).withNote(note));
+            }
         }
-        else if (isWanted(message)
-                && this.commits.commit(DeliveryRules.bury(message.withNote(note), outcome.cause(), now()))) {
-            reportGivingUp(message, outcome.cause(), message.compensation() != null);
+        else {
+            bury(message.withNote(note), outcome.cause());
+        }
+    }
+
+    private void bury(StoredMessage message, String cause) {
+        if (!isWanted(message)) {
+            return;
+        }
+        boolean compensated = message.compensation() != null;
+        List<MessageChange> changes = new ArrayList<>(DeliveryRules.bury(message, cause, now()));
+        if (compensated) {
+            changes.addFirst(new MessageChange.Require(message));
+        }
+        if (this.commits.commit(changes)) {
+            reportGivingUp(message, cause, compensated);
+        }
+        else if (compensated) {
+            // An erasure may have removed only the compensation.
+            bury(message.withoutCompensation(), cause);
         }
     }
 

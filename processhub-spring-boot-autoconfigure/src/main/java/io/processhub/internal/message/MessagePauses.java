@@ -174,8 +174,10 @@ public final class MessagePauses {
             .stream()
             .filter((pause) -> pause.content().source() == source)
             .toList();
-        return add(messages, by, source,
-                (duration != null) ? this.clock.millis() + duration.toMillis() : Long.MAX_VALUE, earlier);
+        PauseSet.Stored added = create(messages, by, source,
+                (duration != null) ? this.clock.millis() + duration.toMillis() : Long.MAX_VALUE);
+        change(List.of(added), earlier, null);
+        return added.toPause();
     }
 
     /**
@@ -191,11 +193,12 @@ public final class MessagePauses {
             .stream()
             .filter((pause) -> pause.content().source() == PauseSet.Source.RECEIVER)
             .toList();
-        MessagePause pause = add(messages, PauseSet.BY_CHILD + message.receiver(), PauseSet.Source.RECEIVER, until,
-                earlier.stream().filter((known) -> known.until() <= until).toList());
-        if (earlier.isEmpty()) {
+        PauseSet.Stored added = create(messages, PauseSet.BY_CHILD + message.receiver(), PauseSet.Source.RECEIVER,
+                until);
+        if (change(List.of(added), earlier.stream().filter((known) -> known.until() <= until).toList(), message)
+                && earlier.isEmpty()) {
             this.postponements.info(type, "Child {} has postponed the messages of {} until {}", message.receiver(),
-                    messages, pause.until());
+                    messages, added.toPause().until());
         }
     }
 
@@ -210,36 +213,37 @@ public final class MessagePauses {
                 : new MessageSelector((limit == null) ? type : null, limit, group);
     }
 
-    private MessagePause add(MessageSelector messages, String by, PauseSet.Source source, long until,
-            List<PauseSet.Stored> replaced) {
+    private PauseSet.Stored create(MessageSelector messages, String by, PauseSet.Source source, long until) {
         Limit limit = (messages.limit() != null) ? this.limits.get().byName().get(messages.limit()) : null;
-        PauseSet.Stored pause = new PauseSet.Stored(UUID.randomUUID().toString(),
+        return new PauseSet.Stored(UUID.randomUUID().toString(),
                 new PauseSet.Content(messages, (limit != null) ? limit.types() : List.of(), by, source),
                 this.clock.millis(), until);
-        change(List.of(pause), replaced);
-        return pause.toPause();
     }
 
     /** Remove the pauses with a selector, and return whether there were any. */
     public boolean resume(MessageSelector messages) {
         List<PauseSet.Stored> pauses = read().of(messages);
         if (!pauses.isEmpty()) {
-            change(List.of(), pauses);
+            change(List.of(), pauses, null);
         }
         return !pauses.isEmpty();
     }
 
     /** Reading all pauses after each change would be quadratic. */
-    private void change(List<PauseSet.Stored> added, List<PauseSet.Stored> removed) {
-        this.store.get()
+    private boolean change(List<PauseSet.Stored> added, List<PauseSet.Stored> removed,
+            @Nullable StoredMessage postponed) {
+        boolean stored = this.store.get()
             .pauses()
             .change(added.stream().map(MessagePauses::encode).toList(),
-                    removed.stream().map(PauseSet.Stored::id).sorted().toList());
-        synchronized (this) {
-            Change change = new Change(added, removed, Time.nanos());
-            this.changes.add(change);
-            this.last = this.last.with(change);
+                    removed.stream().map(PauseSet.Stored::id).sorted().toList(), postponed);
+        if (stored) {
+            synchronized (this) {
+                Change change = new Change(added, removed, Time.nanos());
+                this.changes.add(change);
+                this.last = this.last.with(change);
+            }
         }
+        return stored;
     }
 
     private static PauseStore.Row encode(PauseSet.Stored pause) {

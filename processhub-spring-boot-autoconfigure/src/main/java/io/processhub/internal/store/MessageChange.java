@@ -25,6 +25,8 @@ public sealed interface MessageChange {
             case Restore(StoredMessage message) -> message.size();
             case Cancel _ -> 128;
             case Consume _ -> 128;
+            case Require _ -> 128;
+            case Abandon(StoredMessage deadLetter) -> deadLetter.size();
         }).sum(), 0, 1 << 30);
     }
 
@@ -64,6 +66,17 @@ public sealed interface MessageChange {
      * Undoes a {@link Begin}, unless an operator has retried or discarded the message.
      */
     record Restore(StoredMessage message) implements MessageChange {
+    }
+
+    /** Records the error in the dead letter of a {@link Begin}, if that still exists. */
+    record Abandon(StoredMessage deadLetter) implements MessageChange {
+    }
+
+    /**
+     * Fails the transaction if a message or its compensation has been removed. Changes
+     * that derive from it could otherwise undo an erasure that their member has missed.
+     */
+    record Require(StoredMessage message) implements MessageChange {
     }
 
 }

@@ -2,13 +2,19 @@ package io.processhub.internal.store;
 
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Stores the pauses of one hub's messages. Methods block, and are called concurrently.
  */
 public interface PauseStore {
 
-    /** Add and remove pauses in one transaction. */
-    void change(List<Row> added, List<String> removedIds);
+    /**
+     * Add and remove pauses in one transaction.
+     * @param postponed the message that causes the change, if any
+     * @return {@code false} if nothing has changed, because that message has been removed
+     */
+    boolean change(List<Row> added, List<String> removedIds, @Nullable StoredMessage postponed);
 
     /** Return the pauses that end after a time. */
     List<Row> list(long now);

@@ -200,6 +200,10 @@ public final class StandaloneMessages implements MessageOutbox {
                     }
                     this.stored.putLast(deadLetter.slot(), deadLetter);
                 }
+                case MessageChange.Abandon(StoredMessage dead) -> this.stored.replace(dead.slot(), dead);
+                case MessageChange.Require _ -> {
+                    // Only a cluster erases messages.
+                }
                 case MessageChange.Restore(StoredMessage message) -> {
                     this.stored.remove(message.id());
                     if (this.begun.remove(message.slot())) {

@@ -365,7 +365,7 @@ public final class CallTransaction {
                 new Changes(null, null, List.of(),
                         new Changes.KeyChange(call.key(), call.receipt().withReply(encoded), !last), false);
             case Trigger.Delivery(StoredMessage message) when begun -> new Changes(null, null,
-                    List.of(new MessageChange.Send(deadLetter(message, UNFINISHED + " Cause: " + cause))), null, false);
+                    List.of(new MessageChange.Abandon(deadLetter(message, UNFINISHED + " Cause: " + cause))), null, false);
             case null, default -> Changes.NONE;
         };
     }
@@ -389,6 +389,9 @@ public final class CallTransaction {
         boolean complete = isComplete(next);
         List<MessageChange> all = new ArrayList<>(withPending ? this.messages : List.of());
         StoredMessage message = messageToConsume();
+        if (message != null && this.recorded == Progress.BEGUN && !all.isEmpty()) {
+            all.addFirst(new MessageChange.Require(deadLetter(message, UNFINISHED).withoutCompensation()));
+        }
         if (message != null && advances) {
             all.addFirst(!complete ? new MessageChange.Begin(message, deadLetter(message, UNFINISHED))
                     : (this.recorded == Progress.NONE) ? new MessageChange.Consume(message)

@@ -241,6 +241,10 @@ final class TransactionRun {
                     this.messages.remove(message.slot());
                     this.messages.put(deadLetter.slot(), deadLetter);
                 }
+                case MessageChange.Abandon(StoredMessage dead) -> this.messages.replace(dead.slot(), dead);
+                case MessageChange.Require _ -> {
+                    // The simulation erases no messages.
+                }
                 case MessageChange.Restore(StoredMessage message) -> {
                     if (this.messages.remove(message.id()) != null) {
                         this.messages.put(message.slot(), message);

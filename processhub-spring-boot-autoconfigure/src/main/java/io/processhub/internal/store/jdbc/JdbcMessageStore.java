@@ -21,7 +21,9 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -245,6 +247,8 @@ final class JdbcMessageStore implements MessageStore {
     boolean apply(SqlSession session, List<MessageChange> changes) throws SQLException {
         List<StoredMessage> consumed = new ArrayList<>();
         List<StoredMessage> restored = new ArrayList<>();
+        List<StoredMessage> required = new ArrayList<>();
+        List<StoredMessage> abandoned = new ArrayList<>();
         SequencedMap<String, StoredMessage> sent = new LinkedHashMap<>();
         Set<String> canceled = new TreeSet<>();
         List<String> interrupted = new ArrayList<>();
@@ -265,15 +269,19 @@ final class JdbcMessageStore implements MessageStore {
                     }
                 }
                 case MessageChange.Begin(StoredMessage message, StoredMessage deadLetter) -> {
-                    if (!begin(session, message, deadLetter)) {
-                        // The message may have been discarded, which needs no dead
-                        // letter.
-                        consumed.add(message);
+                    if (!begin(session, message, deadLetter) && !beginDiscarded(session, message)) {
+                        return false;
                     }
                 }
                 case MessageChange.Restore(StoredMessage message) -> restored.add(message);
+                case MessageChange.Abandon(StoredMessage deadLetter) -> abandoned.add(deadLetter);
+                case MessageChange.Require(StoredMessage message) -> required.add(message);
             }
         }
+        if (!findErased(session, required, StoredMessage::slot).isEmpty()) {
+            return false;
+        }
+        abandon(session, abandoned);
         for (List<StoredMessage> part : session.split(restored, StoredMessage::size)) {
             restore(session, part);
         }
@@ -294,6 +302,8 @@ final class JdbcMessageStore implements MessageStore {
 
     /** The row changes in place, so that it retains its sequence number. */
     private boolean begin(SqlSession session, StoredMessage message, StoredMessage deadLetter) throws SQLException {
+        UnaryOperator<StoredMessage> current = withoutErasedCompensations(session,
+                message.isNamed() ? List.of(message) : List.of(), StoredMessage::slot);
         Sql values = message.isNamed()
                 ? new Sql("status = ?, queue = ?, sender = '', receiver = '', args = '', context = '',"
                         + " compensation = null, last_error = null", STARTED, this.startedQueue)
@@ -305,9 +315,65 @@ final class JdbcMessageStore implements MessageStore {
             .add(" where slot = ? and id = ?", message.slot(), message.id())
             .add(andInInbox())) == 1;
         if (begun && message.isNamed()) {
-            insert(session, List.of(deadLetter));
+            insert(session, List.of(current.apply(deadLetter)));
         }
         return begun;
+    }
+
+    /** A discarded message needs no dead letter. Its row takes the place of one. */
+    private boolean beginDiscarded(SqlSession session, StoredMessage message) throws SQLException {
+        return session.update(new Sql(
+                "update " + session.dialect().byPrimaryKey(this.table)
+                        + " set slot = id, status = ? where slot = ? and id = ? and status = 'PENDING'",
+                STARTED, message.slot(), message.id())) == 1;
+    }
+
+    private void abandon(SqlSession session, List<StoredMessage> deadLetters) throws SQLException {
+        for (List<StoredMessage> part : session.split(deadLetters, StoredMessage::size)) {
+            Sql update = new Sql("update " + session.dialect().byPrimaryKey(this.table) + " set ")
+                .add(assign("last_error", part, (message) -> text(message.error())));
+            session.update(update.add(" where concat(status, '') = 'DEAD' and ")
+                .in("slot", part.stream().map(StoredMessage::slot).toList()));
+        }
+    }
+
+    private static Sql assign(String column, List<StoredMessage> messages, Function<StoredMessage, Object> value) {
+        return new Sql(column + " = case slot ")
+            .each(messages, "when ? then ?", " ", (message) -> List.of(message.slot(), value.apply(message)))
+            .add(" else " + column + " end");
+    }
+
+    /**
+     * Lock the rows of messages, and return the IDs of those that have lost their row or
+     * their compensation.
+     */
+    private Set<String> findErased(SqlSession session, List<StoredMessage> messages,
+            Function<StoredMessage, String> slot) throws SQLException {
+        Set<String> erased = new TreeSet<>();
+        for (List<StoredMessage> part : session.split(messages, (_) -> 0)) {
+            Sql sql = new Sql("select id, compensation is not null from " + session.dialect().byPrimaryKey(this.table)
+                    + " where ")
+                .in("slot", part.stream().map(slot).toList())
+                .add(" for update");
+            Map<String, Boolean> rows = new HashMap<>();
+            session.query(sql, (row) -> Map.entry(row.getString(1), row.getBoolean(2)))
+                .forEach((row) -> rows.put(row.getKey(), row.getValue()));
+            for (StoredMessage message : part) {
+                Boolean hasCompensation = rows.get(message.id());
+                if (hasCompensation == null || (message.compensation() != null && !hasCompensation)) {
+                    erased.add(message.id());
+                }
+            }
+        }
+        return erased;
+    }
+
+    /** Return what keeps the copies of messages from undoing an erasure. */
+    private UnaryOperator<StoredMessage> withoutErasedCompensations(SqlSession session, List<StoredMessage> messages,
+            Function<StoredMessage, String> slot) throws SQLException {
+        Set<String> erased = findErased(session,
+                messages.stream().filter((message) -> message.compensation() != null).toList(), slot);
+        return (message) -> erased.contains(message.id()) ? message.withoutCompensation() : message;
     }
 
     private void restore(SqlSession session, List<StoredMessage> messages) throws SQLException {
@@ -316,6 +382,7 @@ final class JdbcMessageStore implements MessageStore {
                     .flatMap((message) -> Stream.of(RowState.deadLetter(message), RowState.position(message)))
                     .toList(),
                 new Sql(""));
+        UnaryOperator<StoredMessage> current = withoutErasedCompensations(session, messages, StoredMessage::id);
         List<String> deadLetters = new ArrayList<>();
         List<InboxQueries.Restored> restored = new ArrayList<>();
         List<List<Object>> rows = new ArrayList<>();
@@ -325,7 +392,7 @@ final class JdbcMessageStore implements MessageStore {
                 if (message.isNamed()) {
                     deadLetters.add(message.id());
                 }
-                rows.add(new ArrayList<>(values(message)));
+                rows.add(new ArrayList<>(values(current.apply(message))));
                 rows.getLast().add(sequence);
                 restored.add(new InboxQueries.Restored(message, inbox(message.receiver()), sequence));
             }
@@ -657,10 +724,11 @@ final class JdbcMessageStore implements MessageStore {
             List<StoredMessage> started = messages.stream()
                 .filter((message) -> sequences.containsKey(RowState.pending(message)))
                 .toList();
+            UnaryOperator<StoredMessage> current = withoutErasedCompensations(session, started, StoredMessage::slot);
             for (List<StoredMessage> part : session.split(started, StoredMessage::size)) {
                 List<List<Object>> copies = new ArrayList<>();
                 for (StoredMessage message : part) {
-                    copies.add(new ArrayList<>(values(message.runningCopy())));
+                    copies.add(new ArrayList<>(values(current.apply(message).runningCopy())));
                     copies.getLast().add(Objects.requireNonNull(sequences.get(RowState.pending(message))));
                 }
                 session.update(session.dialect().upsert(this.table, COLUMNS_AND_SEQUENCE, copies));

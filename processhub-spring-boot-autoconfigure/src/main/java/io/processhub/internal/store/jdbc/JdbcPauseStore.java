@@ -4,9 +4,11 @@ import java.util.List;
 
 import io.processhub.internal.runtime.MemberTable.Row;
 import io.processhub.internal.store.PauseStore;
+import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores pauses as rows of the message table, so that they need no change of the schema.
@@ -19,8 +21,15 @@ record JdbcPauseStore(SqlExecutor executor, String table, String hubId, String q
             "status", "sender", "receiver", "method", "context", "attempts", "due_at", "retry_at", "poll_at");
 
     @Override
-    public void change(List<Row> added, List<String> removedIds) {
-        this.executor.inTransaction((session) -> {
+    public boolean change(List<Row> added, List<String> removedIds, @Nullable StoredMessage postponed) {
+        return this.executor.inTransaction((session) -> {
+            // An erasure leaves the row without a receiver that retains a position.
+            if (postponed != null && !session.exists(new Sql(
+                    "select 1 from " + session.dialect().byPrimaryKey(this.table)
+                            + " where slot in (?, ?) and id = ? and receiver <> '' for update",
+                    postponed.slot(), postponed.id(), postponed.id()))) {
+                return false;
+            }
             for (List<String> part : session.split(removedIds, (_) -> 0)) {
                 session.update(session.dialect().deleteFrom(this.table).add(" where ").in("slot", part));
             }
