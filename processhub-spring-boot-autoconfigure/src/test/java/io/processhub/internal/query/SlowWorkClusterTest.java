@@ -26,6 +26,7 @@ import io.processhub.ChildProgress;
 import io.processhub.ChildProgress.Status;
 import io.processhub.ChildSpec;
 import io.processhub.ChildWork;
+import io.processhub.ErasureResult;
 import io.processhub.ErasureSelector;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
@@ -43,7 +44,10 @@ import io.processhub.internal.actuate.SanitizedValues;
 import io.processhub.internal.erasure.ErasureScope;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.message.AttemptNote;
 import io.processhub.internal.message.MessageDelivery;
+import io.processhub.internal.message.MessageWait;
+import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.support.Counters;
@@ -51,11 +55,15 @@ import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.actuate.endpoint.Sanitizer;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -393,6 +401,55 @@ class SlowWorkClusterTest {
         new MessageOperations(operated()).discard(id, null);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = { "name", "discard", "group", "erasure" })
+    void messageThatHasCommittedAPartIsRunningAndCanBeCanceled(String way) {
+        String step = "part-" + way;
+        HubMessage message = HubMessage.toEntity(Task.class, step, (task) -> task.commitAndPerform(step)).inGroup(step);
+        String id = this.caller.send(way.equals("discard") ? message : message.named("work"));
+        ChildWork work = awaitWork(step);
+        MessageStore store = delivery().requireDatabase().messages();
+        MessageOperations operations = new MessageOperations(operated());
+
+        assertThat(statusesOf(step)).contains("DEAD");
+        assertThat(store.backlog(delivery().now()).dead()).isZero();
+        assertThat(operations.retryAll(null, values(true))).isEqualTo(Map.of("count", 0L, "more", false));
+        assertThat(delivery().inspector()
+            .explain(store.listTo(ChildKey.of("@entity/task/" + step), StoredMessage.Status.PENDING, 5)))
+            .extracting(MessageWait::cause)
+            .containsExactly(MessageWait.Cause.RUNNING);
+
+        List<CompletableFuture<ErasureResult>> erasures = new ArrayList<>();
+        switch (way) {
+            case "name" -> this.caller.cancelMessage(Task.class, step, "work");
+            case "discard" -> operations.discard(id, null);
+            case "group" -> operations.discardPending(null, null, step, null, values(true));
+            default -> erasures.add(this.caller.erase(ErasureSelector.ofGroup(step)));
+        }
+        await().until(work::isCanceled);
+        result(step).complete("done");
+        await().untilAsserted(() -> assertThat(stored(step)).hasValue("done"));
+        erasures.forEach((erasure) -> assertThat(TestApplications.get(erasure).messages()).isOne());
+    }
+
+    /** Leaves the row of a member that has crashed after a method's own commit. */
+    @Test
+    @Tag("extended")
+    void lostAttemptIsReportedAsADeadLetterAndARunningOneIsNot() {
+        this.caller.send(Task.class, "alive", (task) -> task.commitAndPerform("alive"));
+        awaitWork("alive");
+        MessageStore store = delivery().requireDatabase().messages();
+        StoredMessage lost = store.find(this.caller.send(message("lost", "lost").after(Duration.ofDays(1))));
+        delivery().commit(List.of(new MessageChange.Begin(lost, lost.as(StoredMessage.Status.DEAD, 1, "begun"))));
+
+        await().untilAsserted(() -> assertThat(incidents).containsOnlyOnce("DEAD_LETTER @entity/task/lost"));
+        assertThat(store.backlog(delivery().now()).dead()).isOne();
+        assertThat(AttemptNote.find(store.listTo(lost.receiver(), StoredMessage.Status.DEAD, 1).getFirst()).text())
+            .contains("a part of its work");
+        new MessageOperations(operated()).discard(lost.id(), null);
+        result("alive").complete("");
+    }
+
     private List<String> statusesOf(String id) {
         return this.cluster.jdbc()
             .queryForList("select status from PROCESSHUB_MESSAGE where receiver = ?", String.class,
@@ -497,6 +554,8 @@ class SlowWorkClusterTest {
 
         void postponeAfter(String step);
 
+        void commitAndPerform(String step);
+
     }
 
     public static class Refused extends Exception {
@@ -514,7 +573,7 @@ class SlowWorkClusterTest {
 
     @HubEntity("task")
     record TaskEntity(State<Note> state, ChildContext<Void> child,
-            ProcessHubTemplate hub) implements Task, AlarmListener {
+            ProcessHubTemplate hub, TransactionTemplate transactions) implements Task, AlarmListener {
 
         @Override
         public void perform(String step) {
@@ -558,6 +617,12 @@ class SlowWorkClusterTest {
         }
 
         @Override
+        public void commitAndPerform(String step) {
+            this.transactions.executeWithoutResult((_) -> this.state.set(new Note("part")));
+            perform(step);
+        }
+
+        @Override
         public void wake() {
             this.child.setAlarm(Instant.now());
         }
@@ -587,6 +652,16 @@ class SlowWorkClusterTest {
 
     @Import({ TaskEntity.class, SlowJob.class })
     static class Application extends Counters.Worker {
+
+        @Bean
+        DataSourceTransactionManager transactionManager(DataSource database) {
+            return new DataSourceTransactionManager(database);
+        }
+
+        @Bean
+        TransactionTemplate transactionTemplate(DataSourceTransactionManager manager) {
+            return new TransactionTemplate(manager);
+        }
 
         @EventListener
         void onIncident(MessageIncidentEvent event) {

@@ -9,6 +9,7 @@ import javax.sql.DataSource;
 import io.processhub.ErasureSelector;
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.transaction.CallTransaction;
 import io.processhub.support.H2Databases;
@@ -21,7 +22,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A member that was frozen during an erasure continues with what it has read before. */
+/** An attempt continues after its message has been erased or discarded. */
 class LateWritesTest {
 
     private static final ErasureSelector ERASED = ErasureSelector.ofEntity("chat", "erased");
@@ -60,6 +61,8 @@ class LateWritesTest {
                 TestApplications.LONG, TestApplications.LONG, Duration.ofDays(1), InstantSource.system()));
         assertThat(this.store.checkInstalled()).isTrue();
         for (String prefix : List.of("", "name-")) {
+            discardedMessageLeavesNoDeadLetter(send(prefix + "c", "c"));
+            discardedMessageCanCommitInParts(send(prefix + "d", "d"));
             erasedMessageStaysErased(send(prefix + "a", "a"));
             erasedCompensationStaysErased(send(prefix + "b", "b"));
             this.jdbc.update("delete from PROCESSHUB_MESSAGE");
@@ -89,6 +92,33 @@ class LateWritesTest {
         this.store.commitMessages(begin(running).fail(null, false, "broken").messages());
         assertNoTrace();
         assertThat(this.store.messages().find(message.id()).error()).endsWith("broken");
+    }
+
+    private void discardedMessageLeavesNoDeadLetter(StoredMessage message) {
+        MessageStore messages = this.store.messages();
+        CallTransaction call = begin(start(message));
+        assertThat(messages.backlog(2).dead()).isZero();
+        assertThat(messages.listTo(message.receiver(), StoredMessage.Status.DEAD, 5)).isEmpty();
+        assertThat(messages.listTo(message.receiver(), StoredMessage.Status.PENDING, 5)).hasSize(1);
+
+        List<StoredMessage> pending = messages.list(StoredMessage.Status.PENDING, null, 5).messages();
+        messages.requestInterrupts(pending);
+        assertThat(messages.discardAll(pending, 2)).isOne();
+        assertThat(messages.findWithdrawn(List.of(message.runningCopy()))).containsEntry(message.id(), true);
+        this.store.commitMessages(call.postpone().messages());
+        this.store.commitMessages(call.fail(null, false, "interrupted").messages());
+        assertThat(StoredMessage.Status.values())
+            .allSatisfy((status) -> assertThat(messages.listTo(message.receiver(), status, 5)).isEmpty());
+    }
+
+    private void discardedMessageCanCommitInParts(StoredMessage message) {
+        StoredMessage running = start(message);
+        assertThat(this.store.messages().discard(running, 2)).isTrue();
+        CallTransaction call = begin(running);
+
+        assertThat(this.store.messages().findWithdrawn(List.of(running))).containsEntry(message.id(), false);
+        call.add(new MessageChange.Send(message("reply", "reply")));
+        assertThat(this.store.commitMessages(call.finish(null).messages())).isTrue();
     }
 
     private void assertNoTrace() {
