@@ -312,7 +312,7 @@ public record MessageOperations(OperatedHub hub, boolean interrupts) {
 
     private StoredMessage require(@Nullable String id, @Nullable String slot) {
         String given = Query.required("id", id, "the ID of a message");
-        List<String> slots = (slot != null) ? List.of(slot, slot + StoredMessage.RUNNING) : List.of(given);
+        List<String> slots = (slot != null) ? List.of(slot, slot + StoredMessage.RUNNING, given) : List.of(given);
         // The slot of a named message may hold its replacement by now.
         return guarded(() -> slots.stream()
             .flatMap((location) -> Stream.ofNullable(store().find(location)))

@@ -1,6 +1,7 @@
 package io.processhub.internal.erasure;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,6 +28,9 @@ final class MessageEraser {
 
     /** The selected pauses that the last search has found. */
     private final List<MessageRow> foundPauses = new ArrayList<>();
+
+    /** The IDs of the canceled messages, which have been counted. */
+    private final Set<String> withdrawn = new HashSet<>();
 
     private long messages;
 
@@ -80,10 +84,13 @@ final class MessageEraser {
 
     private void deleteOrCancel(List<MessageRow> rows, Set<String> running) {
         List<MessageRow> canceled = rows.stream()
-            .filter((row) -> running.contains(row.id()) && row.section() == Section.PENDING)
+            .filter((row) -> running.contains(row.id())
+                    && (row.section() == Section.PENDING || row.section() == Section.DEAD))
             .toList();
         if (!canceled.isEmpty()) {
-            this.store.withdraw(canceled);
+            List<MessageRow> changed = this.store.withdraw(canceled);
+            count(changed);
+            changed.forEach((row) -> this.withdrawn.add(row.id()));
             this.host.announceWithdrawals();
         }
         count(this.store.deleteMessages(rows.stream().filter((row) -> !running.contains(row.id())).toList()));
@@ -91,7 +98,9 @@ final class MessageEraser {
 
     /** The running copy of a started message is counted instead of its name. */
     private void count(List<MessageRow> changed) {
-        this.messages += changed.stream().filter((row) -> row.section() != Section.STARTED).count();
+        this.messages += changed.stream()
+            .filter((row) -> row.section() != Section.STARTED && !this.withdrawn.contains(row.id()))
+            .count();
     }
 
     void erasePauses(Pass pass) {

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.MessageIncidentEvent;
@@ -58,6 +59,9 @@ final class MessageAttempts {
 
     private static final Duration MAX_TYPE_DELAY = Duration.ofMinutes(1);
 
+    private static final AttemptNote LOST = new AttemptNote(MessageWait.Cause.ENDED,
+            "The method has committed a part of its work, and its child or member has stopped before it completed");
+
     private final MessageCommits commits;
 
     private final MessageStalls stalls;
@@ -79,6 +83,9 @@ final class MessageAttempts {
     private final Map<Event, LongAdder> counts = new ConcurrentHashMap<>();
 
     private final ReceiverThrottle givenUp = new ReceiverThrottle();
+
+    /** The IDs of the provisional dead letters that had no attempt at the last check. */
+    private volatile Set<String> suspected = Set.of();
 
     MessageAttempts(MessageCommits commits, MessageSettings settings, ValueJson json, Inboxes inboxes,
             MessageStalls stalls, ReceiverActivity activity, MessageIncidents incidents) {
@@ -235,6 +242,28 @@ final class MessageAttempts {
         else if (compensated) {
             // An erasure may have removed only the compensation.
             bury(message.withoutCompensation(), cause);
+        }
+    }
+
+    /**
+     * Give up the messages whose attempts were lost after a commit. That takes two checks,
+     * because an attempt may end during the first, or its last commit may be in flight.
+     */
+    void giveUpLost() {
+        List<StoredMessage> lost = this.inboxes.store()
+            .listProvisional()
+            .stream()
+            .filter(this.activity::isLost)
+            .toList();
+        List<StoredMessage> confirmed = lost.stream()
+            .filter((dead) -> this.suspected.contains(dead.id()))
+            .map((dead) -> dead.withNote(LOST.encode(dead.attempts(), 0)))
+            .toList();
+        this.suspected = lost.stream().map(StoredMessage::id).collect(Collectors.toSet());
+        if (!confirmed.isEmpty()) {
+            for (StoredMessage dead : this.inboxes.store().confirmDead(confirmed)) {
+                reportGivingUp(dead.as(StoredMessage.Status.PENDING, dead.attempts() - 1, null), LOST.text(), false);
+            }
         }
     }
 

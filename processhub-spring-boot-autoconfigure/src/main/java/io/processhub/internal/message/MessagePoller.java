@@ -130,6 +130,7 @@ public final class MessagePoller implements DueWork.Source {
             this.backlog = database.messages().backlog(this.inboxes.now());
             this.unpolled = Duration.ZERO;
             this.stalls.measured(this.backlog.age());
+            this.attempts.giveUpLost();
         }
     }
 

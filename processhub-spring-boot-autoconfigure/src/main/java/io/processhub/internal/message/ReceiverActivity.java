@@ -133,6 +133,18 @@ final class ReceiverActivity {
                     && this.receivers.locator().typeOf(turn.getKey()).equals(type));
     }
 
+    /**
+     * Return whether this member has to decide about a provisional dead letter, and does
+     * not run it. An earlier version neither stores such rows nor decides about them.
+     */
+    boolean isLost(StoredMessage message) {
+        MemberId responsible = this.members.view().responsibleFor(message.receiver());
+        TurnProgress turn = this.turns.get(message.receiver());
+        return responsible != null
+                && (responsible.equals(this.members.self()) || !this.limits.reportsActivity(responsible))
+                && (turn == null || !message.id().equals(turn.running));
+    }
+
     private List<String> advancingTypes() {
         this.advancing.values().removeIf(Time::hasPassed);
         return List.copyOf(this.advancing.keySet());

@@ -22,9 +22,10 @@ public interface ErasureStore {
     void searchMessages(ErasureSelector selector, Consumer<List<MessageRow>> action);
 
     /**
-     * Discard pending messages as {@link MessageStore#discard} does.
+     * Discard running messages as {@link MessageStore#discard} does, and return those
+     * that were changed.
      */
-    void withdraw(List<MessageRow> rows);
+    List<MessageRow> withdraw(List<MessageRow> rows);
 
     /** Delete rows, and return those that were deleted. */
     List<MessageRow> deleteMessages(List<MessageRow> rows);

@@ -172,6 +172,19 @@ public interface MessageStore {
     Backlog backlog(long now);
 
     /**
+     * Return the dead letters of {@link MessageChange.Begin} whose attempts are not known
+     * to have ended, without their contents. Other lists show them as pending. There is
+     * no query unless the last {@link #backlog} has found one.
+     */
+    List<StoredMessage> listProvisional();
+
+    /**
+     * Make provisional dead letters final, store their notes, and return those that this
+     * call has changed.
+     */
+    List<StoredMessage> confirmDead(List<StoredMessage> deadLetters);
+
+    /**
      * Look for a long snapshot, behind which the database keeps delivered messages. Reads
      * avoid them only while one thread calls this every second.
      */

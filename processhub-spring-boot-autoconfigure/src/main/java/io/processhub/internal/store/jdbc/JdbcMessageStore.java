@@ -70,6 +70,11 @@ import org.slf4j.Logger;
  * running copy is a {@code STARTED} row without a sender. It retains the message's
  * position, and keeps every version from purging the name.
  * <p>
+ * The dead letter of such a commit, named or not, is <em>provisional</em> until its
+ * attempt has failed or been lost. It has a {@code poll_queue} of its own, and is read as
+ * a pending message. If it is discarded, its status becomes {@code STARTED}, so that it
+ * is neither restored nor consumed again.
+ * <p>
  * An {@code INTERRUPT} row requests the interrupt of a slot's withdrawn messages that
  * have a lower sequence number, or of the one message with an ID. It has its own slot, so
  * that neither a replacement nor a running attempt touches it, and every version purges
@@ -97,6 +102,12 @@ final class JdbcMessageStore implements MessageStore {
 
     private static final String INTERRUPT = "INTERRUPT";
 
+    /** Begins the {@code poll_queue} of provisional dead letters, and no lane or hash. */
+    private static final String PROVISIONAL = "!";
+
+    /** Assigns the status of a row that is discarded. */
+    static final String DISCARDED_STATUS = "status = case when status = 'DEAD' then 'STARTED' else status end";
+
     private static final Size PURGE_SIZE = Size.of("JdbcMessageStore.PURGE_SIZE", 1000);
 
     /** Overlapping reports can hold some snapshot at all times. */
@@ -122,6 +133,8 @@ final class JdbcMessageStore implements MessageStore {
 
     private final String discardedQueue;
 
+    private final String provisionalQueue;
+
     private final JdbcPauseStore pauses;
 
     private final Map<Integer, SharedRequests<InboxRead, Map<String, List<StoredMessage>>>> inboxReads = new ConcurrentHashMap<>();
@@ -139,6 +152,8 @@ final class JdbcMessageStore implements MessageStore {
     private volatile boolean upgraded;
 
     private volatile boolean warnedOfUnindexed;
+
+    private volatile boolean hasProvisional;
 
     private volatile long nextFormatCheck = Time.nanos();
 
@@ -170,6 +185,9 @@ final class JdbcMessageStore implements MessageStore {
 
     }
 
+    private record ListedRow(long readyAt, long sequence, StoredMessage message) {
+    }
+
     private record QueuedRow(String id, String queue, long sequence) {
     }
 
@@ -182,6 +200,7 @@ final class JdbcMessageStore implements MessageStore {
                 + ", ready_at, retry_at, poll_queue from " + table;
         this.startedQueue = TextDigest.hex(hubId, STARTED);
         this.discardedQueue = TextDigest.hex(hubId, "DISCARDED");
+        this.provisionalQueue = PROVISIONAL + this.startedQueue.substring(1);
         this.pauses = new JdbcPauseStore(executor, table, hubId, TextDigest.hex(hubId, "PAUSE"));
         for (Status status : Status.values()) {
             this.queues.put(status, TextDigest.hex(hubId, status.name()));
@@ -306,16 +325,18 @@ final class JdbcMessageStore implements MessageStore {
                 message.isNamed() ? List.of(message) : List.of(), StoredMessage::slot);
         Sql values = message.isNamed()
                 ? new Sql("status = ?, queue = ?, sender = '', receiver = '', args = '', context = '',"
-                        + " compensation = null, last_error = null", STARTED, this.startedQueue)
-                : new Sql("status = 'DEAD', queue = ?, attempts = ?, last_error = ?", queue(Status.DEAD),
-                        deadLetter.attempts(), text(deadLetter.error()));
+                        + " compensation = null, last_error = null, poll_queue = null", STARTED, this.startedQueue)
+                : new Sql("status = 'DEAD', queue = ?, attempts = ?, last_error = ?, poll_queue = ?",
+                        queue(Status.DEAD), deadLetter.attempts(), text(deadLetter.error()), this.provisionalQueue);
         boolean begun = session.update(new Sql("update " + session.dialect().byPrimaryKey(this.table)
-                + " set inbox = null, retry_inbox = null, retry_at = 0, poll_queue = null, ")
+                + " set inbox = null, retry_inbox = null, retry_at = 0, ")
             .add(values)
             .add(" where slot = ? and id = ?", message.slot(), message.id())
             .add(andInInbox())) == 1;
         if (begun && message.isNamed()) {
-            insert(session, List.of(current.apply(deadLetter)));
+            List<Object> row = new ArrayList<>(values(current.apply(deadLetter)));
+            row.set(COLUMNS.indexOf("poll_queue"), text(this.provisionalQueue));
+            session.update(session.dialect().upsert(this.table, COLUMNS, List.of(row)));
         }
         return begun;
     }
@@ -330,8 +351,11 @@ final class JdbcMessageStore implements MessageStore {
 
     private void abandon(SqlSession session, List<StoredMessage> deadLetters) throws SQLException {
         for (List<StoredMessage> part : session.split(deadLetters, StoredMessage::size)) {
-            Sql update = new Sql("update " + session.dialect().byPrimaryKey(this.table) + " set ")
+            Sql update = new Sql("update " + session.dialect().byPrimaryKey(this.table) + " set poll_queue = null, ")
                 .add(assign("last_error", part, (message) -> text(message.error())));
+            if (this.upgraded && part.stream().anyMatch((message) -> message.note() != null)) {
+                update.add(", ").add(assign("last_attempt", part, (message) -> text(message.note())));
+            }
             session.update(update.add(" where concat(status, '') = 'DEAD' and ")
                 .in("slot", part.stream().map(StoredMessage::slot).toList()));
         }
@@ -520,11 +544,14 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     private static StoredMessage read(ResultSet row) throws SQLException {
-        return new StoredMessage(row.getString("slot"), row.getString("id"), row.getString("sender"),
+        String lane = row.getString("poll_queue");
+        boolean provisional = lane != null && lane.startsWith(PROVISIONAL);
+        StoredMessage message = new StoredMessage(row.getString("slot"), row.getString("id"), row.getString("sender"),
                 new StoredMessage.Invocation(row.getString("receiver"), row.getString("method"), row.getString("args")),
                 row.getString("compensation"), row.getString("context"), row.getLong("sent_at"), row.getLong("due_at"),
                 Status.valueOf(row.getString("status")), row.getInt("attempts"), row.getString("last_error"),
-                Lane.parse(row.getString("poll_queue")), row.getLong("retry_at"), null);
+                provisional ? Lane.NONE : Lane.parse(lane), row.getLong("retry_at"), null);
+        return provisional ? message.as(Status.PENDING, message.attempts() - 1, null) : message;
     }
 
     /**
@@ -663,7 +690,9 @@ final class JdbcMessageStore implements MessageStore {
             for (List<StoredMessage> part : session.split(running, (_) -> 0)) {
                 Map<String, QueuedRow> rows = readRelatedRows(session, part);
                 for (StoredMessage message : part) {
-                    QueuedRow own = rows.get(message.slot());
+                    QueuedRow begun = rows.get(message.id());
+                    QueuedRow own = (begun != null && begun.queue().equals(this.discardedQueue)) ? begun
+                            : rows.get(message.slot());
                     QueuedRow name = rows.get(message.originalSlot());
                     boolean hasName = name != null && name.id().equals(message.id());
                     if (own != null && own.id().equals(message.id())
@@ -683,7 +712,7 @@ final class JdbcMessageStore implements MessageStore {
     private Map<String, QueuedRow> readRelatedRows(SqlSession session, List<StoredMessage> messages)
             throws SQLException {
         List<String> slots = messages.stream()
-            .flatMap((message) -> Stream.of(message.slot(), message.originalSlot(),
+            .flatMap((message) -> Stream.of(message.slot(), message.originalSlot(), message.id(),
                     interruptSlot(message.originalSlot()), interruptSlot(message.id())))
             .distinct()
             .toList();
@@ -746,21 +775,35 @@ final class JdbcMessageStore implements MessageStore {
         return new Sql(" and status = 'PENDING' and queue <> ?", this.discardedQueue);
     }
 
+    private Sql andDiscardable() {
+        return new Sql(" and (status = 'PENDING' and queue <> ? or coalesce(poll_queue, '') = ?)", this.discardedQueue,
+                this.provisionalQueue);
+    }
+
     @Override
     public boolean discard(StoredMessage message, long now) {
         return this.executor.execute((session) -> session
             .update(discard(session, List.of(message), now).add("slot = ? and id = ?", message.slot(), message.id())
-                .add(andInInbox()))) == 1;
+                .add(andDiscardable()))) == 1;
     }
 
     @Override
     public List<StoredMessage> discardUnlocked(List<StoredMessage> messages, long now) {
         return this.executor.inTransaction((session) -> {
-            Set<RowState> locked = lock(session, messages.stream().map(RowState::pending).toList(), andInInbox())
-                .keySet();
-            List<StoredMessage> discarded = messages.stream()
-                .filter((message) -> locked.contains(RowState.pending(message)))
+            // A named message moves to another slot when its receiver commits a part.
+            List<RowState> rows = messages.stream()
+                .flatMap((message) -> Stream.of(RowState.pending(message), RowState.deadLetter(message)))
                 .toList();
+            Set<RowState> locked = lock(session, rows, andDiscardable()).keySet();
+            List<StoredMessage> discarded = new ArrayList<>();
+            for (StoredMessage message : messages) {
+                if (locked.contains(RowState.pending(message))) {
+                    discarded.add(message);
+                }
+                else if (locked.contains(RowState.deadLetter(message))) {
+                    discarded.add(message.as(Status.PENDING, message.attempts(), null));
+                }
+            }
             for (List<StoredMessage> part : session.split(discarded, (_) -> 0)) {
                 session.update(discard(session, part, now).in("slot", part.stream().map(StoredMessage::slot).toList()));
             }
@@ -770,7 +813,8 @@ final class JdbcMessageStore implements MessageStore {
 
     private Sql discard(SqlSession session, List<StoredMessage> messages, long now) {
         return new Sql("update " + session.dialect().byPrimaryKey(this.table)
-                + " set queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null, args = '',"
+                + " set " + DISCARDED_STATUS
+                + ", queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null, args = '',"
                 + " compensation = null, last_error = null, context = case slot ", this.discardedQueue, now)
             .each(messages, "when ? then ?", " ",
                     (message) -> List.of(message.slot(), Sql.escapable(StoredGroup.retainIn(message.context()))))
@@ -987,7 +1031,7 @@ final class JdbcMessageStore implements MessageStore {
         for (int scanned = 0; scanned < Backlog.MAX_COUNT; scanned += size) {
             List<Map.Entry<String, StoredMessage>> rows = rowsAfter(status, cursor, size);
             for (Map.Entry<String, StoredMessage> row : rows) {
-                if (filter.test(row.getValue())) {
+                if (row.getValue().status() == status && filter.test(row.getValue())) {
                     if (found.size() == limit) {
                         return new Page(found, cursor);
                     }
@@ -1010,20 +1054,46 @@ final class JdbcMessageStore implements MessageStore {
         }
         long[] position = (after != null) ? Stream.of(after.split("-", 2)).mapToLong(Long::parseLong).toArray()
                 : new long[] { Long.MIN_VALUE, 0 };
-        return this.executor.execute((session) -> query(session,
-                new Sql(selectWithNote(session) + " where queue = ?", queue(status))
-                    .add(pageAfter(session, position[0], position[1], limit)),
-                (row) -> Map.entry(row.getLong("ready_at") + "-" + row.getLong("seq"), readWithNote(row))));
+        return this.executor.execute((session) -> {
+            String from = selectWithNote(session);
+            Sql sql = new Sql(from + " where queue = ?", queue(status))
+                .add(pageAfter(session, position[0], position[1], limit));
+            if (status == Status.PENDING) {
+                sql = new Sql("(").add(sql)
+                    .add(") union all (" + from + " where poll_queue = ?", this.provisionalQueue)
+                    .add(" and (ready_at > ? or ready_at = ? and seq > ?)", position[0], position[0], position[1])
+                    .add(" order by ready_at, seq" + session.dialect().limit(limit) + ")");
+            }
+            List<ListedRow> rows = query(session, sql,
+                    (row) -> new ListedRow(row.getLong("ready_at"), row.getLong("seq"), readWithNote(row)));
+            return rows.stream()
+                .sorted(Comparator.comparingLong(ListedRow::readyAt).thenComparingLong(ListedRow::sequence))
+                .limit(limit)
+                .map((row) -> Map.entry(row.readyAt() + "-" + row.sequence(), row.message()))
+                .toList();
+        });
     }
 
     @Override
     public List<StoredMessage> listTo(ChildKey receiver, Status status, int limit) {
         return this.executor
             .execute((session) -> (status != Status.PENDING) ? listFailed(session, receiver, status, limit)
-                    : query(session,
-                            new Sql(selectWithNote(session) + " where inbox = ? order by inbox, due_at, seq"
-                                    + session.dialect().limit(limit), inbox(receiver)),
-                            JdbcMessageStore::readWithNote));
+                    : listPending(session, receiver, limit));
+    }
+
+    private List<StoredMessage> listPending(SqlSession session, ChildKey receiver, int limit) throws SQLException {
+        String from = selectWithNote(session);
+        List<StoredMessage> waiting = query(session,
+                new Sql(from + " where inbox = ? order by inbox, due_at, seq" + session.dialect().limit(limit),
+                        inbox(receiver)),
+                JdbcMessageStore::readWithNote);
+        List<StoredMessage> begun = query(session, new Sql(from + " where poll_queue = ? and concat(receiver, '') = ?",
+                this.provisionalQueue, receiver.value()), JdbcMessageStore::readWithNote);
+        // A message may begin between the queries, and the collation may ignore the case.
+        Map<String, StoredMessage> byId = new LinkedHashMap<>();
+        Stream.concat(begun.stream().filter((message) -> message.receiver().equals(receiver)), waiting.stream())
+            .forEach((message) -> byId.putIfAbsent(message.id(), message));
+        return byId.values().stream().limit(limit).toList();
     }
 
     /** Return a table and a condition. A partial index needs the status as a literal. */
@@ -1052,7 +1122,7 @@ final class JdbcMessageStore implements MessageStore {
                             JdbcMessageStore::readWithNote));
         }
         // The column's collation may ignore the case.
-        found.removeIf((message) -> !message.receiver().equals(receiver));
+        found.removeIf((message) -> !message.receiver().equals(receiver) || message.status() != status);
         found.sort(Comparator.comparingLong(StoredMessage::readyAt));
         return found;
     }
@@ -1154,6 +1224,38 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     @Override
+    public List<StoredMessage> listProvisional() {
+        if (!this.hasProvisional) {
+            return List.of();
+        }
+        return this.executor
+            .execute((session) -> query(session, provisional(session, "id, receiver, method, attempts, last_error"),
+                    (row) -> new StoredMessage(row.getString(1), row.getString(1), "",
+                            new StoredMessage.Invocation(row.getString(2), row.getString(3), ""), null, "", 0, 0,
+                            Status.DEAD, row.getInt(4), row.getString(5))));
+    }
+
+    private Sql provisional(SqlSession session, String columns) {
+        return new Sql("select " + columns + " from " + this.table
+                + " where poll_queue = ? order by poll_queue, poll_at" + session.dialect().limit(Backlog.MAX_COUNT),
+                this.provisionalQueue);
+    }
+
+    @Override
+    public List<StoredMessage> confirmDead(List<StoredMessage> deadLetters) {
+        return this.executor.inTransaction((session) -> {
+            Set<RowState> locked = lock(session, deadLetters.stream().map(RowState::deadLetter).toList(),
+                    new Sql(" and coalesce(poll_queue, '') = ?", this.provisionalQueue))
+                .keySet();
+            List<StoredMessage> confirmed = deadLetters.stream()
+                .filter((message) -> locked.contains(RowState.deadLetter(message)))
+                .toList();
+            abandon(session, confirmed);
+            return confirmed;
+        });
+    }
+
+    @Override
     public Backlog backlog(long now) {
         return this.executor.execute((session) -> {
             // After an upgrade, only lists and the survey of waiting messages check
@@ -1164,13 +1266,17 @@ final class JdbcMessageStore implements MessageStore {
             String oldest = "(select ready_at from " + this.table
                     + " where queue = ? and ready_at between ? and ? order by queue, ready_at"
                     + session.dialect().limit(Backlog.MAX_COUNT) + ")";
-            return query(session,
-                    new Sql("select count(*), min(ready_at), (select count(*) from " + oldest + " dead) from " + oldest
-                            + " due", queue(Status.DEAD), Long.MIN_VALUE, Long.MAX_VALUE, queue(Status.PENDING),
-                            queries(session).startOf(session, queue(Status.PENDING), now), now),
-                    (row) -> new Backlog(row.getInt(1),
-                            Duration.ofMillis((row.getInt(1) > 0) ? now - row.getLong(2) : 0), row.getInt(3),
-                            Duration.ZERO));
+            Sql sql = new Sql("select count(*), min(ready_at), (select count(*) from " + oldest + " dead)",
+                    queue(Status.DEAD), Long.MIN_VALUE, Long.MAX_VALUE)
+                .add(", (select count(*) from (")
+                .add(provisional(session, "poll_at"))
+                .add(") begun) from " + oldest + " due", queue(Status.PENDING),
+                        queries(session).startOf(session, queue(Status.PENDING), now), now);
+            return query(session, sql, (row) -> {
+                this.hasProvisional = row.getInt(4) > 0;
+                return new Backlog(row.getInt(1), Duration.ofMillis((row.getInt(1) > 0) ? now - row.getLong(2) : 0),
+                        Math.max(0, row.getInt(3) - row.getInt(4)), Duration.ZERO);
+            });
         }).getFirst();
     }
 
