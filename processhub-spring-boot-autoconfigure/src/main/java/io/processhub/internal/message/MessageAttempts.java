@@ -246,8 +246,9 @@ final class MessageAttempts {
     }
 
     /**
-     * Give up the messages whose attempts were lost after a commit. That takes two checks,
-     * because an attempt may end during the first, or its last commit may be in flight.
+     * Give up the messages whose attempts were lost after a commit. That takes two
+     * checks, because an attempt may end during the first, or its last commit may be in
+     * flight.
      */
     void giveUpLost() {
         List<StoredMessage> lost = this.inboxes.store()

@@ -365,7 +365,8 @@ public final class CallTransaction {
                 new Changes(null, null, List.of(),
                         new Changes.KeyChange(call.key(), call.receipt().withReply(encoded), !last), false);
             case Trigger.Delivery(StoredMessage message) when begun -> new Changes(null, null,
-                    List.of(new MessageChange.Abandon(deadLetter(message, UNFINISHED + " Cause: " + cause))), null, false);
+                    List.of(new MessageChange.Abandon(deadLetter(message, UNFINISHED + " Cause: " + cause))), null,
+                    false);
             case null, default -> Changes.NONE;
         };
     }

@@ -359,7 +359,8 @@ class SlowWorkClusterTest {
     @Test
     void erasureRemovesTheCompensationsThatAnEntityHasWritten() {
         Stream.of("author", "author-2")
-            .forEach((id) -> this.worker.entity(Task.class, id, CallOptions.defaults().withTimeout(TestApplications.LONG))
+            .forEach((id) -> this.worker
+                .entity(Task.class, id, CallOptions.defaults().withTimeout(TestApplications.LONG))
                 .sendRejected());
         ChildWork erased = awaitWork("undo-author");
         ChildWork spared = awaitWork("undo-author-2");
@@ -572,8 +573,8 @@ class SlowWorkClusterTest {
     }
 
     @HubEntity("task")
-    record TaskEntity(State<Note> state, ChildContext<Void> child,
-            ProcessHubTemplate hub, TransactionTemplate transactions) implements Task, AlarmListener {
+    record TaskEntity(State<Note> state, ChildContext<Void> child, ProcessHubTemplate hub,
+            TransactionTemplate transactions) implements Task, AlarmListener {
 
         @Override
         public void perform(String step) {

@@ -324,8 +324,10 @@ final class JdbcMessageStore implements MessageStore {
         UnaryOperator<StoredMessage> current = withoutErasedCompensations(session,
                 message.isNamed() ? List.of(message) : List.of(), StoredMessage::slot);
         Sql values = message.isNamed()
-                ? new Sql("status = ?, queue = ?, sender = '', receiver = '', args = '', context = '',"
-                        + " compensation = null, last_error = null, poll_queue = null", STARTED, this.startedQueue)
+                ? new Sql(
+                        "status = ?, queue = ?, sender = '', receiver = '', args = '', context = '',"
+                                + " compensation = null, last_error = null, poll_queue = null",
+                        STARTED, this.startedQueue)
                 : new Sql("status = 'DEAD', queue = ?, attempts = ?, last_error = ?, poll_queue = ?",
                         queue(Status.DEAD), deadLetter.attempts(), text(deadLetter.error()), this.provisionalQueue);
         boolean begun = session.update(new Sql("update " + session.dialect().byPrimaryKey(this.table)
@@ -812,8 +814,7 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     private Sql discard(SqlSession session, List<StoredMessage> messages, long now) {
-        return new Sql("update " + session.dialect().byPrimaryKey(this.table)
-                + " set " + DISCARDED_STATUS
+        return new Sql("update " + session.dialect().byPrimaryKey(this.table) + " set " + DISCARDED_STATUS
                 + ", queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null, args = '',"
                 + " compensation = null, last_error = null, context = case slot ", this.discardedQueue, now)
             .each(messages, "when ? then ?", " ",
@@ -1076,9 +1077,8 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public List<StoredMessage> listTo(ChildKey receiver, Status status, int limit) {
-        return this.executor
-            .execute((session) -> (status != Status.PENDING) ? listFailed(session, receiver, status, limit)
-                    : listPending(session, receiver, limit));
+        return this.executor.execute((session) -> (status != Status.PENDING)
+                ? listFailed(session, receiver, status, limit) : listPending(session, receiver, limit));
     }
 
     private List<StoredMessage> listPending(SqlSession session, ChildKey receiver, int limit) throws SQLException {
