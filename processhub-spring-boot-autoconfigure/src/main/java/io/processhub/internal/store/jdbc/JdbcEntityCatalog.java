@@ -175,7 +175,7 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
     @Override
     public void recordError(ChildKey key, String error) {
         if (this.migrated) {
-            this.executor.execute((session) -> update(session, new Sql("last_error = ?", JdbcMessageStore.text(error)),
+            this.executor.execute((session) -> update(session, new Sql("last_error = ?", MessageTable.text(error)),
                     List.of(key)));
         }
     }

@@ -71,7 +71,7 @@ final class JdbcErasureStore implements ErasureStore {
     public List<MessageRow> withdraw(List<MessageRow> rows) {
         return change(rows,
                 (dialect) -> new Sql(
-                        "update " + dialect.byPrimaryKey(this.messages) + " set " + JdbcMessageStore.DISCARDED_STATUS
+                        "update " + dialect.byPrimaryKey(this.messages) + " set " + WithdrawalRows.DISCARDED_STATUS
                                 + ", queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null,"
                                 + " args = '', compensation = null, last_error = null",
                         this.search.queue(Section.DISCARDED), this.clock.millis()));

@@ -132,7 +132,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
                 : session.query(session.dialect().schemaOf(this.entities.name()), (row) -> row.getString(1)).getFirst()
                         + ".";
         this.matcher.identifyHub(session);
-        this.messages.checkFormat(session);
+        this.messages.table().checkFormat(session);
         this.qualifier = new ConcurrentLruCache<String, String>(64, (sql) -> qualify(sql, schema))::get;
         return true;
     }
@@ -268,9 +268,9 @@ public final class JdbcTransactionalStore implements TransactionalStore {
                 .toList();
             return combined.replaceWithAttachments(session, this.entities, rows,
                     new CombinedStatements.Keys(this.keys.table(), receipts, this.keys::id),
-                    this.messages.changesOf(commits)) == rows.size();
+                    this.messages.writer().changesOf(commits)) == rows.size();
         }
-        if (!writeInTurn(session, writes, receipts) || !this.messages.apply(session, changes)) {
+        if (!writeInTurn(session, writes, receipts) || !this.messages.writer().apply(session, changes)) {
             return false;
         }
         purge(session, commits);
@@ -295,7 +295,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         }
         this.keys.deleteAll(session, rows);
         this.keys.put(session, retained);
-        this.messages.deleteOwn(session, senders);
+        this.messages.cleanup().deleteOwn(session, senders);
     }
 
     private boolean lockShared(SqlSession session, ChildKey row, Expected expected) throws SQLException {
@@ -369,7 +369,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         }
         boolean moreKeys = this.executor.poll((session) -> this.keys.purge(session, this.keyFloor, now))
                 || this.erasure.purgeKeyOwners();
-        return this.executor.poll((session) -> this.messages.purge(session, now - keyRetention().toMillis()))
+        return this.executor.poll((session) -> this.messages.cleanup().purge(session, now - keyRetention().toMillis()))
                 || moreKeys;
     }
 
@@ -446,7 +446,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         @Override
         public void add(MessageChange change) {
             this.joined.requireConfirmed();
-            run((sql) -> JdbcTransactionalStore.this.messages.apply(sql, List.of(change)));
+            run((sql) -> JdbcTransactionalStore.this.messages.writer().apply(sql, List.of(change)));
         }
 
         @Override

@@ -136,7 +136,7 @@ class FailureFormatTest {
 
     private static void deleteOwn(DataSource database, JdbcMessageStore messages) {
         new SqlExecutor(database, TestApplications.LONG).inTransaction((session) -> {
-            messages.deleteOwn(session, List.of(Map.entry(CHAT, CHAT)));
+            messages.cleanup().deleteOwn(session, List.of(Map.entry(CHAT, CHAT)));
             return true;
         });
     }

@@ -1,0 +1,279 @@
+package io.processhub.internal.store.jdbc;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.store.Lane;
+import io.processhub.internal.store.MessageStore.LongSnapshot;
+import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.StoredMessage.Status;
+import io.processhub.internal.store.jdbc.dialect.InboxQueries;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.dialect.SqlSession;
+import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The table of messages. An inbox is always read from its oldest remaining row
+ * ({@link InboxQueries}), so a message whose transaction commits late is not skipped.
+ * <p>
+ * Each index serves one query, and no other index has that query's first column, so plans
+ * do not depend on statistics. {@code inbox} is the receiver of a pending message,
+ * {@code retry_inbox} that of a message awaiting a retry, and {@code queue} is the hub
+ * and the status. {@code poll_queue} is the {@link Lane} of a pending message, and
+ * {@code poll_at} its position there.
+ * <p>
+ * Two kinds of rows are in no inbox and have queues of their own, until they are purged.
+ * A {@code STARTED} row holds the name of a running copy, and shows that no sender has
+ * replaced or canceled the message. A discarded row keeps the status {@code PENDING}, so
+ * that a running attempt can commit.
+ * <p>
+ * While the receiver of a named message has committed only a part of its work, the
+ * running copy is a {@code STARTED} row without a sender. It retains the message's
+ * position, and keeps every version from purging the name.
+ * <p>
+ * The dead letter of such a commit, named or not, is <em>provisional</em> until its
+ * attempt has failed or been lost. It has a {@code poll_queue} of its own, and is read as
+ * a pending message. If it is discarded, its status becomes {@code STARTED}, so that it
+ * is neither restored nor consumed again.
+ * <p>
+ * An {@code INTERRUPT} row requests the interrupt of a slot's withdrawn messages that
+ * have a lower sequence number, or of the one message with an ID. It has its own slot, so
+ * that neither a replacement nor a running attempt touches it, and every version purges
+ * it with the discarded rows.
+ */
+final class MessageTable {
+
+    static final List<String> COLUMNS = List.of("slot", "id", "sender", "receiver", "method", "args",
+            "compensation", "context", "sent_at", "due_at", "status", "attempts", "last_error", "hub_id", "queue",
+            "ready_at", "inbox", "poll_at", "retry_inbox", "retry_at", "poll_queue");
+
+    /** How many failed messages of each status are searched without their index. */
+    static final int MAX_UNINDEXED = 1000;
+
+    private static final Duration FORMAT_CHECK = Duration.ofSeconds(30);
+
+    static final String STARTED = "STARTED";
+
+    /** Begins the {@code poll_queue} of provisional dead letters, and no lane or hash. */
+    private static final String PROVISIONAL = "!";
+
+    private final String name;
+
+    private final String hubId;
+
+    private final String select;
+
+    private final Map<Status, String> queues = new EnumMap<>(Status.class);
+
+    private final String startedQueue;
+
+    private final String discardedQueue;
+
+    private final String provisionalQueue;
+
+    private final String pauseQueue;
+
+    /** Created by the first query, which reveals the dialect. */
+    private final AtomicReference<@Nullable InboxQueries> queries = new AtomicReference<>();
+
+    /** Whether the table has the column and the index of {@code failure-*.sql}. */
+    private volatile boolean upgraded;
+
+    private volatile long nextFormatCheck = Time.nanos();
+
+    record RowState(String slot, String id, String status) {
+
+        static RowState pending(StoredMessage message) {
+            return new RowState(message.slot(), message.id(), Status.PENDING.name());
+        }
+
+        static RowState started(StoredMessage copy) {
+            return new RowState(copy.originalSlot(), copy.id(), STARTED);
+        }
+
+        static RowState deadLetter(StoredMessage message) {
+            return new RowState(message.id(), message.id(), Status.DEAD.name());
+        }
+
+        /** Return the row that retains the position of a message that has begun. */
+        static RowState position(StoredMessage message) {
+            return message.isNamed() ? new RowState(message.slot(), message.id(), STARTED) : deadLetter(message);
+        }
+
+        static RowState read(ResultSet row) throws SQLException {
+            return new RowState(row.getString("slot"), row.getString("id"), row.getString("status"));
+        }
+
+    }
+
+    MessageTable(String name, String hubId) {
+        this.name = name;
+        this.hubId = hubId;
+        this.select = "select seq, " + String.join(", ", COLUMNS.subList(0, COLUMNS.indexOf("hub_id")))
+                + ", ready_at, retry_at, poll_queue from " + name;
+        this.startedQueue = TextDigest.hex(hubId, STARTED);
+        this.discardedQueue = TextDigest.hex(hubId, "DISCARDED");
+        this.provisionalQueue = PROVISIONAL + this.startedQueue.substring(1);
+        this.pauseQueue = TextDigest.hex(hubId, "PAUSE");
+        for (Status status : Status.values()) {
+            this.queues.put(status, TextDigest.hex(hubId, status.name()));
+        }
+    }
+
+    String name() {
+        return this.name;
+    }
+
+    String hubId() {
+        return this.hubId;
+    }
+
+    String select() {
+        return this.select;
+    }
+
+    String startedQueue() {
+        return this.startedQueue;
+    }
+
+    String discardedQueue() {
+        return this.discardedQueue;
+    }
+
+    String provisionalQueue() {
+        return this.provisionalQueue;
+    }
+
+    String pauseQueue() {
+        return this.pauseQueue;
+    }
+
+    boolean isUpgraded() {
+        return this.upgraded;
+    }
+
+    String inbox(ChildKey receiver) {
+        return TextDigest.hex(this.hubId, receiver.value());
+    }
+
+    String queue(Status status) {
+        return Objects.requireNonNull(this.queues.get(status));
+    }
+
+    InboxQueries queries(SqlSession session) {
+        return Objects.requireNonNull(this.queries
+            .updateAndGet((known) -> (known != null) ? known : session.dialect().inboxQueries(this.name)));
+    }
+
+    @Nullable LongSnapshot longSnapshot() {
+        InboxQueries known = this.queries.get();
+        return (known != null) ? known.longSnapshot() : null;
+    }
+
+    /**
+     * Notice an upgrade of the table, or a restore that has undone one. The session must
+     * be outside a transaction.
+     */
+    void checkFormat(SqlSession session) throws SQLException {
+        if (Time.hasPassed(this.nextFormatCheck)) {
+            this.upgraded = session.dialect().hasColumn(session, List.of(this.name), "last_attempt");
+            this.nextFormatCheck = Time.after(FORMAT_CHECK);
+        }
+    }
+
+    String noteColumn() {
+        return this.upgraded ? "last_attempt" : "null as last_attempt";
+    }
+
+    List<Object> values(StoredMessage message) {
+        boolean pending = message.status() == Status.PENDING;
+        return List.of(message.slot(), message.id(), message.sender(), message.call().receiver(),
+                message.call().method(), message.call().args(), Sql.nullable(message.compensation(), Types.VARCHAR),
+                Sql.escapable(message.context()), message.sentAt(), message.dueAt(), message.status().name(),
+                message.attempts(), text(message.error()), this.hubId, queue(message.status()), message.readyAt(),
+                text(pending ? inbox(message.receiver()) : null), Lane.position(message.readyAt(), message.id()),
+                text(null), 0L, pending ? lane(message) : text(null));
+    }
+
+    static Object lane(StoredMessage message) {
+        return text(message.lane().equals(Lane.NONE) ? null : message.lane().value());
+    }
+
+    /**
+     * A database may reject the NUL character, which an exception's message may contain.
+     */
+    static Object text(@Nullable String value) {
+        return Sql.escapable((value != null) ? value.replace('\0', ' ') : null);
+    }
+
+    static StoredMessage read(ResultSet row) throws SQLException {
+        String lane = row.getString("poll_queue");
+        boolean provisional = lane != null && lane.startsWith(PROVISIONAL);
+        StoredMessage message = new StoredMessage(row.getString("slot"), row.getString("id"), row.getString("sender"),
+                new StoredMessage.Invocation(row.getString("receiver"), row.getString("method"), row.getString("args")),
+                row.getString("compensation"), row.getString("context"), row.getLong("sent_at"), row.getLong("due_at"),
+                Status.valueOf(row.getString("status")), row.getInt("attempts"), row.getString("last_error"),
+                provisional ? Lane.NONE : Lane.parse(lane), row.getLong("retry_at"), null);
+        return provisional ? message.as(Status.PENDING, message.attempts() - 1, null) : message;
+    }
+
+    Sql delete(SqlSession session, List<String> slots) {
+        return session.dialect().deleteFrom(this.name).add(" where ").in("slot", slots);
+    }
+
+    /** With a condition on {@code inbox}, the database might scan that column's index. */
+    Sql andInInbox() {
+        return new Sql(" and status = 'PENDING' and queue <> ?", this.discardedQueue);
+    }
+
+    Sql pageAfter(SqlSession session, long time, long sequence, int limit) {
+        return queries(session).andAfter(time, sequence)
+            .add(" order by queue, ready_at, seq" + session.dialect().limit(limit));
+    }
+
+    /** Return a table and a condition. A partial index needs the status as a literal. */
+    Sql failedTo(SqlSession session, List<ChildKey> receivers, Status status) {
+        Sql rows = this.upgraded
+                ? new Sql(this.name + " where hub_id = ? and status = '" + status + "' and ", this.hubId)
+                : new Sql("(select slot, receiver, sender, ready_at from " + this.name
+                        + " where queue = ? order by queue desc, ready_at desc" + session.dialect().limit(MAX_UNINDEXED)
+                        + ") latest where ", queue(status));
+        return rows.in("receiver", receivers.stream().map(ChildKey::value).toList());
+    }
+
+    /**
+     * Lock the rows that are unchanged and meet a condition, and return their sequence
+     * numbers. Locked rows are skipped, because a sender's transaction may last long.
+     */
+    Map<RowState, Long> lock(SqlSession session, List<RowState> rows, Sql condition) throws SQLException {
+        Map<RowState, Long> locked = new HashMap<>();
+        for (List<RowState> part : session.split(rows, (_) -> 0)) {
+            session
+                .query(new Sql(
+                        "select slot, id, status, seq from " + session.dialect().byPrimaryKey(this.name) + " where ")
+                    .in("slot", part.stream().map(RowState::slot).toList())
+                    .add(condition)
+                    .add(" for update skip locked"), (row) -> Map.entry(RowState.read(row), row.getLong("seq")))
+                .forEach((row) -> locked.put(row.getKey(), row.getValue()));
+        }
+        locked.keySet().retainAll(Set.copyOf(rows));
+        return locked;
+    }
+
+    static <T> List<T> query(SqlSession session, Sql sql, SqlSession.RowReader<T> reader) throws SQLException {
+        return session.query(new Sql(session.dialect().byIndex()).add(sql), reader);
+    }
+
+}
