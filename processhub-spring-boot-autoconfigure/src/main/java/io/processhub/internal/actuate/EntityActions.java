@@ -56,9 +56,19 @@ public record EntityActions(OperatedHub hub, @Nullable String type, @Nullable St
 
     /** Erase this entity, the entities with a prefix, or the messages of a group. */
     public Object erase(@Nullable String prefix, @Nullable String group) {
+        rejectChildId("id", this.id);
+        rejectChildId("prefix", prefix);
         ErasureResult result = HubActions
             .await(this.hub.operations().erase(new ErasureSelector(this.type, this.id, prefix, group)));
         return Map.of("entities", result.entities(), "messages", result.messages(), "pauses", result.pauses());
+    }
+
+    /** Such a value is ambiguous, because an entity's own ID can have the same form. */
+    private static void rejectChildId(String name, @Nullable String value) {
+        if (value != null && value.startsWith(EntityKeys.PREFIX)) {
+            throw Query.invalid(name, value, "a value without @entity/<type>/, and the type in 'type'",
+                    ". If the entity's own ID begins with @entity/, call erase() from the application.");
+        }
     }
 
 }

@@ -395,6 +395,15 @@ class StoredDataEndpointClusterTest {
         assertThat(audited("ERASE", "erased")).isNotEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = { "id", "prefix" })
+    void erasureRejectsTheChildIdOfAnEntity(String field) {
+        Response response = post("erase", Map.of("type", "durable", field, "@entity/durable/a"));
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body().toString()).contains(field + ": @entity", "a value without @entity");
+        assertThat(post("erase", Map.of(field, "@entity/durable/a")).status()).isEqualTo(400);
+    }
+
     @Test
     void erasureRejectsAnUnclearSelection() {
         List<Map<String, String>> requests = List.of(Map.of("type", "durable"), Map.of("prefix", ""), Map.of("id", "a"),
