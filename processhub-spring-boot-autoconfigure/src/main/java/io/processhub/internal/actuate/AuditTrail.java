@@ -36,6 +36,7 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
      * @param group the group that selects messages, if any
      * @param duration the duration of a pause, if any
      * @param prefix the beginning of the erased IDs, if any
+     * @param interrupt whether to interrupt running messages, if specified
      */
     public record ActionParameters(String hub, @Nullable String id, @Nullable String member, @Nullable String members,
             @Nullable String weight, @Nullable String tag, @Nullable String type, @Nullable String search,

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param pending prepares that row directly before the method begins, and returns
  * {@code false} if the message must not be executed
  * @param timeout when the method is interrupted, or {@code null} for never
- * @param summary what the hub can say about a failure, once there is one
+ * @param summary the hub's own description of a failure, once there is one
  * @param urgent whether the message's limit reserves places for it
  */
 public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<String, String> context,

@@ -7,7 +7,7 @@ import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the hub itself knows about a message's last attempt. The error text cannot tell
+ * What the hub itself knows about a message's last attempt. The error text cannot show
  * that, because the application writes a part of it.
  * <p>
  * The stored note begins with the number of attempts and the time of the next one, so

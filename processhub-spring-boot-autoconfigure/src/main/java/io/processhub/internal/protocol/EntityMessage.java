@@ -74,7 +74,7 @@ public sealed interface EntityMessage extends Message {
     }
 
     /**
-     * How a range has come to its holder.
+     * The move that brought a range to its holder.
      *
      * @param at the time in milliseconds since 1970
      */

@@ -150,7 +150,7 @@ public final class EntityDirectory {
     }
 
     /**
-     * Return how an entity's range has come to its holder, unless that does not respond.
+     * Return the latest move of an entity's range, unless its holder fails to respond.
      * This method blocks.
      */
     public Optional<EntityMessage.Arrival> findArrival(MemberId holder, ChildKey entity) {

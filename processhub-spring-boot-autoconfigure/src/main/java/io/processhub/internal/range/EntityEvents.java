@@ -41,7 +41,7 @@ public final class EntityEvents {
     /** How ranges have come to this member, until their remembered entities are known. */
     private final Map<ChildKey, ProcessHubEvent.ChildMoved> moves = new ConcurrentHashMap<>();
 
-    /** The last move of each range that has come to this member. */
+    /** The last move of each range that has arrived on this member. */
     private final Map<ChildKey, EntityMessage.Arrival> arrivals = new ConcurrentHashMap<>();
 
     private final Map<ChildKey, Long> takeovers = new ConcurrentHashMap<>();
