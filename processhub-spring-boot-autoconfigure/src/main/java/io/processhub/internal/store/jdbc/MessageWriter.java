@@ -197,12 +197,13 @@ final class MessageWriter {
     }
 
     private void restore(SqlSession session, List<StoredMessage> messages) throws SQLException {
+        // This waits for an erasure, whose locked rows the next query would skip.
+        UnaryOperator<StoredMessage> current = withoutErasedCompensations(session, messages, StoredMessage::id);
         Map<RowState, Long> sequences = this.table.lock(session,
                 messages.stream()
                     .flatMap((message) -> Stream.of(RowState.deadLetter(message), RowState.position(message)))
                     .toList(),
                 new Sql(""));
-        UnaryOperator<StoredMessage> current = withoutErasedCompensations(session, messages, StoredMessage::id);
         List<String> deadLetters = new ArrayList<>();
         List<InboxQueries.Restored> restored = new ArrayList<>();
         List<List<Object>> rows = new ArrayList<>();

@@ -1,8 +1,12 @@
 package io.processhub.internal.store.jdbc;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import javax.sql.DataSource;
 
@@ -15,12 +19,14 @@ import io.processhub.internal.transaction.CallTransaction;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
+import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** An attempt continues after its message has been erased or discarded. */
 class LateWritesTest {
@@ -52,7 +58,28 @@ class LateWritesTest {
         }
     }
 
-    private void verify(DataSource database) {
+    @Test
+    void postponementWaitsForTheErasureOfItsCompensation() throws SQLException {
+        DataSource database = JdbcConnectionPool.create(H2Databases.url() + ";LOCK_TIMEOUT=60000", "sa", "");
+        install(database);
+        StoredMessage message = send("e", "e");
+        CallTransaction call = begin(message);
+
+        try (Connection eraser = database.getConnection(); Statement statement = eraser.createStatement()) {
+            eraser.setAutoCommit(false);
+            statement.executeUpdate("update PROCESSHUB_MESSAGE set compensation = null");
+            CompletableFuture<Boolean> postponed = CompletableFuture
+                .supplyAsync(() -> this.store.commitMessages(call.postpone().messages()), Thread::startVirtualThread);
+            String blocked = "select 1 from information_schema.sessions where blocker_id is not null";
+            await().until(() -> !this.jdbc.queryForList(blocked).isEmpty());
+            eraser.commit();
+            assertThat(TestApplications.get(postponed)).isTrue();
+        }
+        assertThat(this.store.messages().exists(message)).isTrue();
+        assertNoTrace();
+    }
+
+    private void install(DataSource database) {
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
         tables.createForEntities(database);
         tables.createForTransactions(database);
@@ -60,6 +87,10 @@ class LateWritesTest {
         this.store = new JdbcTransactionalStore(database, tables, "hub", new JdbcTransactionalStore.Settings(
                 TestApplications.LONG, TestApplications.LONG, Duration.ofDays(1), InstantSource.system()));
         assertThat(this.store.checkInstalled()).isTrue();
+    }
+
+    private void verify(DataSource database) {
+        install(database);
         for (String prefix : List.of("", "name-")) {
             discardedMessageLeavesNoDeadLetter(send(prefix + "c", "c"));
             discardedMessageCanCommitInParts(send(prefix + "d", "d"));
