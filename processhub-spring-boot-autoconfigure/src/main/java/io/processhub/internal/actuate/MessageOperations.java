@@ -238,8 +238,10 @@ public record MessageOperations(OperatedHub hub, boolean interrupts) {
     }
 
     private static List<MessageChange> revival(StoredMessage dead) {
-        return List.of(new MessageChange.Require(dead), new MessageChange.Consume(dead),
-                new MessageChange.Send(dead.as(StoredMessage.Status.PENDING, 0, null)));
+        MessageChange consume = new MessageChange.Consume(dead);
+        MessageChange send = new MessageChange.Send(dead.as(StoredMessage.Status.PENDING, 0, null));
+        return (dead.compensation() != null) ? List.of(new MessageChange.Require(dead), consume, send)
+                : List.of(consume, send);
     }
 
     /**
