@@ -217,8 +217,17 @@ final class MessageAttempts {
         if (outcome.verdict() == Verdict.ABANDONED) {
             // The receiver's own transaction has stored the dead letter, unless the
             // message has been discarded or erased.
-            if (this.inboxes.store().find(message.id()) != null) {
-                reportGivingUp(message, outcome.cause(), false);
+            boolean removed = false;
+            try {
+                removed = this.inboxes.store().find(message.id()) == null;
+            }
+            finally {
+                // If the query fails, nothing else reports this dead letter.
+                if (!removed) {
+                    reportGivingUp(message, outcome.cause(), false);
+                }
+            }
+            if (!removed) {
                 this.inboxes.store().updateNote(message.as(StoredMessage.Status.DEAD, attempts, null).withNote(note));
             }
         }
