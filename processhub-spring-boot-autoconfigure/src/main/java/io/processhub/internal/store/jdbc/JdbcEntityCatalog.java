@@ -175,8 +175,8 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
     @Override
     public void recordError(ChildKey key, String error) {
         if (this.migrated) {
-            this.executor.execute((session) -> update(session, new Sql("last_error = ?", MessageTable.text(error)),
-                    List.of(key)));
+            this.executor.execute(
+                    (session) -> update(session, new Sql("last_error = ?", MessageTable.text(error)), List.of(key)));
         }
     }
 

@@ -160,8 +160,11 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public @Nullable StoredMessage find(String slot) {
-        return query(new Sql(this.table.select() + " where slot = ? and hub_id = ? and status <> ? and queue not in (?, ?)",
-                slot, this.table.hubId(), MessageTable.STARTED, this.table.discardedQueue(), this.table.pauseQueue()), MessageTable::read)
+        return query(
+                new Sql(this.table.select() + " where slot = ? and hub_id = ? and status <> ? and queue not in (?, ?)",
+                        slot, this.table.hubId(), MessageTable.STARTED, this.table.discardedQueue(),
+                        this.table.pauseQueue()),
+                MessageTable::read)
             .stream()
             .findFirst()
             .orElse(null);
@@ -199,7 +202,8 @@ final class JdbcMessageStore implements MessageStore {
             String page = "(" + this.table.select()
                     + " where inbox = ? and due_at between ? and ? and sender = ? order by inbox, due_at, seq"
                     + session.dialect().limit(limit) + ")";
-            return MessageTable.query(session, new Sql(page + " union all " + page, inbox, 0L, 0L, sender, inbox, 1L, now, sender),
+            return MessageTable.query(session,
+                    new Sql(page + " union all " + page, inbox, 0L, 0L, sender, inbox, 1L, now, sender),
                     (row) -> Map.entry(row.getLong("seq"), MessageTable.read(row)));
         }).stream().sorted(Map.Entry.comparingByKey()).map(Map.Entry::getValue).toList();
     }
@@ -208,17 +212,17 @@ final class JdbcMessageStore implements MessageStore {
     public @Nullable String firstSender(ChildKey receiver, Lane lane, long now) {
         // With a plain condition on the lane, the database might scan the lane's index.
         Sql sql = new Sql(
-                "select sender from " + this.table.name() + " where inbox = ? and due_at <= ? and coalesce(poll_queue, '') ",
+                "select sender from " + this.table.name()
+                        + " where inbox = ? and due_at <= ? and coalesce(poll_queue, '') ",
                 this.table.inbox(receiver), now)
             .add(lane.equals(Lane.NONE) ? new Sql("< ?", String.valueOf(Lane.FIRST_LETTER))
                     : new Sql("= ?", lane.value()))
-            .add(" and sender not in (select sender from " + this.table.name() + " where retry_inbox = ? and retry_at > ?)",
-                    this.table.inbox(receiver), now);
+            .add(" and sender not in (select sender from " + this.table.name()
+                    + " where retry_inbox = ? and retry_at > ?)", this.table.inbox(receiver), now);
 
-        return this.executor
-            .execute((session) -> MessageTable.query(session,
-                    new Sql("").add(sql).add(" order by inbox, due_at, seq" + session.dialect().limit(1)),
-                    (row) -> row.getString(1)))
+        return this.executor.execute((session) -> MessageTable.query(session,
+                new Sql("").add(sql).add(" order by inbox, due_at, seq" + session.dialect().limit(1)),
+                (row) -> row.getString(1)))
             .stream()
             .findFirst()
             .orElse(null);
@@ -230,8 +234,8 @@ final class JdbcMessageStore implements MessageStore {
                 new Sql("select sender, coalesce(poll_queue, '') as lane, least(due_at, 1) as late, min(due_at),"
                         + " min(seq) from " + this.table.name()
                         + " where inbox = ? and due_at <= ? and sender not in (select sender from " + this.table.name()
-                        + " where retry_inbox = ? and retry_at > ?) group by sender, lane, late", this.table.inbox(receiver), now,
-                        this.table.inbox(receiver), now),
+                        + " where retry_inbox = ? and retry_at > ?) group by sender, lane, late",
+                        this.table.inbox(receiver), now, this.table.inbox(receiver), now),
                 (row) -> Map.entry(row.getLong(5),
                         new Head(row.getString(1), Lane.parse(row.getString(2)), row.getLong(3) != 0,
                                 row.getLong((row.getLong(3) != 0) ? 4 : 5))))
@@ -274,8 +278,10 @@ final class JdbcMessageStore implements MessageStore {
                     sql = (part.size() == 1) ? page : sql.add((i == 0) ? "(" : " union all (").add(page).add(")");
                     pages.add(new ArrayList<>());
                 }
-                MessageTable.query(session, sql,
-                        (row) -> Map.entry(row.getInt(1), new InLane(ChildKey.of(row.getString(2)), row.getLong(3))))
+                MessageTable
+                    .query(session, sql,
+                            (row) -> Map.entry(row.getInt(1),
+                                    new InLane(ChildKey.of(row.getString(2)), row.getLong(3))))
                     .forEach((row) -> pages.get(row.getKey()).add(row.getValue()));
             }
             // A union need not keep the order of its parts.
@@ -300,14 +306,16 @@ final class JdbcMessageStore implements MessageStore {
                     + session.dialect().limit(limit) + ")";
             Sql due = this.table.queries(session).due(session, this.table.inbox(receiver), now, rows);
             return Math.min(limit,
-                    MessageTable.query(session, new Sql("select count(*) from ").add(due), (row) -> row.getInt(1)).getFirst());
+                    MessageTable.query(session, new Sql("select count(*) from ").add(due), (row) -> row.getInt(1))
+                        .getFirst());
         });
     }
 
     @Override
     public List<Due> findDue(long now, Due after, int limit) {
         return this.executor.execute((session) -> {
-            long start = after.equals(Due.START) ? this.table.queries(session).startOf(session, this.table.queue(Status.PENDING), now)
+            long start = after.equals(Due.START)
+                    ? this.table.queries(session).startOf(session, this.table.queue(Status.PENDING), now)
                     : after.readyAt();
             return MessageTable.query(session,
                     new Sql("select receiver, ready_at, seq, retry_at, poll_queue from " + this.table.name()
@@ -341,7 +349,11 @@ final class JdbcMessageStore implements MessageStore {
                     from + " where retry_inbox = ? and retry_at > ?" + end);
             Map<Long, StoredMessage> bySequence = new TreeMap<>();
             for (int i = 0; i < receivers.size(); i += FRONTS_PER_QUERY) {
-                List<String> inboxes = receivers.stream().skip(i).limit(FRONTS_PER_QUERY).map(this.table::inbox).toList();
+                List<String> inboxes = receivers.stream()
+                    .skip(i)
+                    .limit(FRONTS_PER_QUERY)
+                    .map(this.table::inbox)
+                    .toList();
                 Sql sql = new Sql("").each(inboxes, all, " union all ",
                         (name) -> List.of(name, 0L, 0L, name, 1L, now, name, now));
                 MessageTable.query(session, sql, JdbcMessageStore::readOutline)
@@ -368,8 +380,11 @@ final class JdbcMessageStore implements MessageStore {
     public List<Outline> outlineDue(long now, @Nullable Outline after, int limit) {
         return this.executor.execute((session) -> {
             this.table.checkFormat(session);
-            Sql page = (after != null) ? this.table.pageAfter(session, after.message().readyAt(), after.sequence(), limit)
-                    : this.table.pageAfter(session, this.table.queries(session).startOf(session, this.table.queue(Status.PENDING), now), 0, limit);
+            Sql page = (after != null)
+                    ? this.table.pageAfter(session, after.message().readyAt(), after.sequence(), limit)
+                    : this.table.pageAfter(session,
+                            this.table.queries(session).startOf(session, this.table.queue(Status.PENDING), now), 0,
+                            limit);
             return MessageTable.query(session, dueOutlines(now).add(page), JdbcMessageStore::readOutline);
         });
     }

@@ -76,7 +76,8 @@ final class MessageCleanup {
     private void warnOfUnindexed(SqlSession session) throws SQLException {
         String beyond = "(select 1 from " + this.table.name() + " where queue = ? order by queue, ready_at"
                 + session.dialect().rowAfter(MessageTable.MAX_UNINDEXED) + ")";
-        if (session.exists(new Sql(beyond + " union all " + beyond, this.table.queue(Status.DEAD), this.table.queue(Status.COMPENSATED)))) {
+        if (session.exists(new Sql(beyond + " union all " + beyond, this.table.queue(Status.DEAD),
+                this.table.queue(Status.COMPENSATED)))) {
             this.warnedOfUnindexed = true;
             log.warn(
                     "The deletion of an entity may have left its failed messages, because only the hub's latest {} dead and compensated ones are searched. Run failure-*.sql from io/processhub/durability in the ProcessHub jar, or use erase. This warning is not repeated.",
@@ -95,11 +96,14 @@ final class MessageCleanup {
         int discarded = purge(session, new Sql(expired, this.table.discardedQueue(), before));
         int paused = purge(session, new Sql(expired, this.table.pauseQueue(), before));
         // Behind a long snapshot, each purge would visit all names that it has deleted.
-        boolean waits = this.table.longSnapshot() != null && Time.nanos() - this.namesPurgedAt < MAX_PURGE_DELAY.toNanos();
-        int names = waits ? 0 : purge(session,
-                new Sql("queue = ? and (select id from " + this.table.name() + " running where running.slot = concat(m.slot, '"
-                        + StoredMessage.RUNNING + "')) is null and (sender <> '' or (select id from " + this.table.name()
-                        + " dead where dead.slot = m.id) is null)", this.table.startedQueue()));
+        boolean waits = this.table.longSnapshot() != null
+                && Time.nanos() - this.namesPurgedAt < MAX_PURGE_DELAY.toNanos();
+        int names = waits ? 0
+                : purge(session,
+                        new Sql("queue = ? and (select id from " + this.table.name()
+                                + " running where running.slot = concat(m.slot, '" + StoredMessage.RUNNING
+                                + "')) is null and (sender <> '' or (select id from " + this.table.name()
+                                + " dead where dead.slot = m.id) is null)", this.table.startedQueue()));
         Sql obsolete = this.table.queries(session).obsoleteMarkers(this.table.queue(Status.PENDING));
         int markers = (waits || obsolete == null) ? 0 : purge(session, obsolete);
         if (!waits && names < PURGE_SIZE.get() && markers < PURGE_SIZE.get()) {

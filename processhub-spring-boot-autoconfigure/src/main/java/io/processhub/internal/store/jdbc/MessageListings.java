@@ -102,8 +102,10 @@ final class MessageListings {
                 new Sql(from + " where inbox = ? order by inbox, due_at, seq" + session.dialect().limit(limit),
                         this.table.inbox(receiver)),
                 MessageListings::readWithNote);
-        List<StoredMessage> begun = MessageTable.query(session, new Sql(from + " where poll_queue = ? and concat(receiver, '') = ?",
-                this.table.provisionalQueue(), receiver.value()), MessageListings::readWithNote);
+        List<StoredMessage> begun = MessageTable.query(session,
+                new Sql(from + " where poll_queue = ? and concat(receiver, '') = ?", this.table.provisionalQueue(),
+                        receiver.value()),
+                MessageListings::readWithNote);
         // A message may begin between the queries, and the collation may ignore the case.
         Map<String, StoredMessage> byId = new LinkedHashMap<>();
         Stream.concat(begun.stream().filter((message) -> message.receiver().equals(receiver)), waiting.stream())
@@ -122,9 +124,9 @@ final class MessageListings {
         for (List<String> part : session.split(slots, (_) -> 0)) {
             // With a plain condition, the database might scan the index of failed
             // messages.
-            found.addAll(
-                    MessageTable.query(session, new Sql(from + " where concat(status, '') = ? and ", status.name()).in("slot", part),
-                            MessageListings::readWithNote));
+            found.addAll(MessageTable.query(session,
+                    new Sql(from + " where concat(status, '') = ? and ", status.name()).in("slot", part),
+                    MessageListings::readWithNote));
         }
         // The column's collation may ignore the case.
         found.removeIf((message) -> !message.receiver().equals(receiver) || message.status() != status);
@@ -145,11 +147,11 @@ final class MessageListings {
         if (!this.hasProvisional) {
             return List.of();
         }
-        return this.executor
-            .execute((session) -> MessageTable.query(session, provisional(session, "id, receiver, method, attempts, last_error"),
-                    (row) -> new StoredMessage(row.getString(1), row.getString(1), "",
-                            new StoredMessage.Invocation(row.getString(2), row.getString(3), ""), null, "", 0, 0,
-                            Status.DEAD, row.getInt(4), row.getString(5))));
+        return this.executor.execute((session) -> MessageTable.query(session,
+                provisional(session, "id, receiver, method, attempts, last_error"),
+                (row) -> new StoredMessage(row.getString(1), row.getString(1), "",
+                        new StoredMessage.Invocation(row.getString(2), row.getString(3), ""), null, "", 0, 0,
+                        Status.DEAD, row.getInt(4), row.getString(5))));
     }
 
     private Sql provisional(SqlSession session, String columns) {

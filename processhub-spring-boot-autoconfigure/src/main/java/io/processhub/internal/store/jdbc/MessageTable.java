@@ -55,9 +55,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageTable {
 
-    static final List<String> COLUMNS = List.of("slot", "id", "sender", "receiver", "method", "args",
-            "compensation", "context", "sent_at", "due_at", "status", "attempts", "last_error", "hub_id", "queue",
-            "ready_at", "inbox", "poll_at", "retry_inbox", "retry_at", "poll_queue");
+    static final List<String> COLUMNS = List.of("slot", "id", "sender", "receiver", "method", "args", "compensation",
+            "context", "sent_at", "due_at", "status", "attempts", "last_error", "hub_id", "queue", "ready_at", "inbox",
+            "poll_at", "retry_inbox", "retry_at", "poll_queue");
 
     /** How many failed messages of each status are searched without their index. */
     static final int MAX_UNINDEXED = 1000;

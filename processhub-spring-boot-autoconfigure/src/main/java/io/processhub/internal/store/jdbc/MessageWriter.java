@@ -32,9 +32,12 @@ import io.processhub.internal.store.jdbc.session.SqlExecutor;
 /** Stores messages, and records the start and the outcome of their attempts. */
 final class MessageWriter {
 
-    private static final List<String> COLUMNS_AND_SEQUENCE = Stream.concat(MessageTable.COLUMNS.stream(), Stream.of("seq")).toList();
+    private static final List<String> COLUMNS_AND_SEQUENCE = Stream
+        .concat(MessageTable.COLUMNS.stream(), Stream.of("seq"))
+        .toList();
 
-    private static final List<String> COLUMNS_AND_NOTE = Stream.concat(MessageTable.COLUMNS.stream(), Stream.of("last_attempt"))
+    private static final List<String> COLUMNS_AND_NOTE = Stream
+        .concat(MessageTable.COLUMNS.stream(), Stream.of("last_attempt"))
         .toList();
 
     private final SqlExecutor executor;
@@ -99,7 +102,8 @@ final class MessageWriter {
             restore(session, part);
         }
         for (List<StoredMessage> part : session.split(consumed, (_) -> 0)) {
-            if (session.update(this.table.delete(session, part.stream().map(StoredMessage::slot).toList()).add(" and ")
+            if (session.update(this.table.delete(session, part.stream().map(StoredMessage::slot).toList())
+                .add(" and ")
                 .in("concat(id, status)",
                         part.stream().map((message) -> message.id() + message.status()).toList())) != part.size()) {
                 return false;
@@ -123,7 +127,8 @@ final class MessageWriter {
                                 + " compensation = null, last_error = null, poll_queue = null",
                         MessageTable.STARTED, this.table.startedQueue())
                 : new Sql("status = 'DEAD', queue = ?, attempts = ?, last_error = ?, poll_queue = ?",
-                        this.table.queue(Status.DEAD), deadLetter.attempts(), MessageTable.text(deadLetter.error()), this.table.provisionalQueue());
+                        this.table.queue(Status.DEAD), deadLetter.attempts(), MessageTable.text(deadLetter.error()),
+                        this.table.provisionalQueue());
         boolean begun = session.update(new Sql("update " + session.dialect().byPrimaryKey(this.table.name())
                 + " set inbox = null, retry_inbox = null, retry_at = 0, ")
             .add(values)
@@ -147,7 +152,8 @@ final class MessageWriter {
 
     private void abandon(SqlSession session, List<StoredMessage> deadLetters) throws SQLException {
         for (List<StoredMessage> part : session.split(deadLetters, StoredMessage::size)) {
-            Sql update = new Sql("update " + session.dialect().byPrimaryKey(this.table.name()) + " set poll_queue = null, ")
+            Sql update = new Sql(
+                    "update " + session.dialect().byPrimaryKey(this.table.name()) + " set poll_queue = null, ")
                 .add(assign("last_error", part, (message) -> MessageTable.text(message.error())));
             if (this.table.isUpgraded() && part.stream().anyMatch((message) -> message.note() != null)) {
                 update.add(", ").add(assign("last_attempt", part, (message) -> MessageTable.text(message.note())));
@@ -171,8 +177,8 @@ final class MessageWriter {
             Function<StoredMessage, String> slot) throws SQLException {
         Set<String> erased = new TreeSet<>();
         for (List<StoredMessage> part : session.split(messages, (_) -> 0)) {
-            Sql sql = new Sql("select id, compensation is not null from " + session.dialect().byPrimaryKey(this.table.name())
-                    + " where ")
+            Sql sql = new Sql("select id, compensation is not null from "
+                    + session.dialect().byPrimaryKey(this.table.name()) + " where ")
                 .in("slot", part.stream().map(slot).toList())
                 .add(" for update");
             Map<String, Boolean> rows = new HashMap<>();
@@ -223,7 +229,8 @@ final class MessageWriter {
         }
         if (!rows.isEmpty()) {
             session.update(session.dialect().upsert(this.table.name(), COLUMNS_AND_SEQUENCE, rows));
-            this.table.queries(session).addMarkers(session, this.table.hubId(), this.table.queue(Status.PENDING), restored);
+            this.table.queries(session)
+                .addMarkers(session, this.table.hubId(), this.table.queue(Status.PENDING), restored);
         }
     }
 
@@ -264,7 +271,9 @@ final class MessageWriter {
             boolean noted = this.table.isUpgraded() && part.stream().anyMatch((message) -> message.note() != null);
             Sql upsert = session.dialect()
                 .upsert(this.table.name(), noted ? COLUMNS_AND_NOTE : MessageTable.COLUMNS,
-                        part.stream().map((message) -> noted ? valuesAndNote(message) : this.table.values(message)).toList());
+                        part.stream()
+                            .map((message) -> noted ? valuesAndNote(message) : this.table.values(message))
+                            .toList());
             // With its predecessor's number, a replacement would overtake other messages,
             // or a floor would hide it. Deleting first would lock a gap.
             boolean mayHaveReplaced = session.dialect().upsertMessages(session, upsert, part.size());
@@ -293,14 +302,15 @@ final class MessageWriter {
     }
 
     private Set<RowState> readRows(SqlSession session, List<StoredMessage> messages) throws SQLException {
-        return Set.copyOf(session
-            .query(new Sql("select slot, id, status from " + this.table.name() + " where queue <> ? and ", this.table.discardedQueue())
-                .in("slot",
-                        messages.stream()
-                            .flatMap((message) -> Stream.of(message.slot(), message.originalSlot()))
-                            .distinct()
-                            .toList()),
-                    RowState::read));
+        return Set.copyOf(
+                session.query(new Sql("select slot, id, status from " + this.table.name() + " where queue <> ? and ",
+                        this.table.discardedQueue())
+                    .in("slot",
+                            messages.stream()
+                                .flatMap((message) -> Stream.of(message.slot(), message.originalSlot()))
+                                .distinct()
+                                .toList()),
+                        RowState::read));
     }
 
     boolean start(StoredMessage message) {
@@ -339,7 +349,8 @@ final class MessageWriter {
         Sql update = new Sql(
                 "update " + this.table.name()
                         + " set retry_inbox = ?, retry_at = ?, poll_at = ?, attempts = ?, last_error = ?",
-                this.table.inbox(message.receiver()), time, Lane.position(time, message.id()), attempts, MessageTable.text(error));
+                this.table.inbox(message.receiver()), time, Lane.position(time, message.id()), attempts,
+                MessageTable.text(error));
         if (this.table.isUpgraded()) {
             update.add(", last_attempt = ?", MessageTable.text(message.note()));
         }
@@ -359,7 +370,8 @@ final class MessageWriter {
             if (!this.table.lock(session, List.of(name), new Sql("")).isEmpty()) {
                 session.update(new Sql("").add(update)
                     .add(", status = 'PENDING', queue = ?, inbox = ?, poll_queue = ? where slot = ?",
-                            this.table.queue(Status.PENDING), this.table.inbox(message.receiver()), MessageTable.lane(message), name.slot()));
+                            this.table.queue(Status.PENDING), this.table.inbox(message.receiver()),
+                            MessageTable.lane(message), name.slot()));
             }
             return readRows(session, List.of(message)).contains(name) ? 0
                     : session.update(this.table.delete(session, List.of(message.slot())));
@@ -376,8 +388,9 @@ final class MessageWriter {
 
     List<StoredMessage> confirmDead(List<StoredMessage> deadLetters) {
         return this.executor.inTransaction((session) -> {
-            Set<RowState> locked = this.table.lock(session, deadLetters.stream().map(RowState::deadLetter).toList(),
-                    new Sql(" and coalesce(poll_queue, '') = ?", this.table.provisionalQueue()))
+            Set<RowState> locked = this.table
+                .lock(session, deadLetters.stream().map(RowState::deadLetter).toList(),
+                        new Sql(" and coalesce(poll_queue, '') = ?", this.table.provisionalQueue()))
                 .keySet();
             List<StoredMessage> confirmed = deadLetters.stream()
                 .filter((message) -> locked.contains(RowState.deadLetter(message)))

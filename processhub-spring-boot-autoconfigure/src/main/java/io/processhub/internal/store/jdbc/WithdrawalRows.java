@@ -73,17 +73,19 @@ final class WithdrawalRows {
     }
 
     private Sql discard(SqlSession session, List<StoredMessage> messages, long now) {
-        return new Sql("update " + session.dialect().byPrimaryKey(this.table.name()) + " set " + DISCARDED_STATUS
-                + ", queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null, args = '',"
-                + " compensation = null, last_error = null, context = case slot ", this.table.discardedQueue(), now)
+        return new Sql(
+                "update " + session.dialect().byPrimaryKey(this.table.name()) + " set " + DISCARDED_STATUS
+                        + ", queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null, args = '',"
+                        + " compensation = null, last_error = null, context = case slot ",
+                this.table.discardedQueue(), now)
             .each(messages, "when ? then ?", " ",
                     (message) -> List.of(message.slot(), Sql.escapable(StoredGroup.retainIn(message.context()))))
             .add(" else '' end where ");
     }
 
     private Sql andDiscardable() {
-        return new Sql(" and (status = 'PENDING' and queue <> ? or coalesce(poll_queue, '') = ?)", this.table.discardedQueue(),
-                this.table.provisionalQueue());
+        return new Sql(" and (status = 'PENDING' and queue <> ? or coalesce(poll_queue, '') = ?)",
+                this.table.discardedQueue(), this.table.provisionalQueue());
     }
 
     void requestInterrupts(List<StoredMessage> messages) {
@@ -99,7 +101,8 @@ final class WithdrawalRows {
         }
         List<String> requests = slotsOrIds.stream().map(WithdrawalRows::interruptSlot).distinct().sorted().toList();
         for (List<String> part : session.split(requests, (_) -> 0)) {
-            Sql upsert = session.dialect().upsert(this.table.name(), MessageTable.COLUMNS, part.stream().map(this::interruptRow).toList());
+            Sql upsert = session.dialect()
+                .upsert(this.table.name(), MessageTable.COLUMNS, part.stream().map(this::interruptRow).toList());
             // A repeated request needs a new sequence number.
             if (session.dialect().upsertMessages(session, upsert, part.size())) {
                 session.update(this.table.delete(session, part));
@@ -114,8 +117,9 @@ final class WithdrawalRows {
 
     private List<Object> interruptRow(String slot) {
         long now = this.clock.millis();
-        return List.of(slot, UUID.randomUUID().toString(), "", "", "", "", MessageTable.text(null), "", now, 0L, INTERRUPT, 0,
-                MessageTable.text(null), this.table.hubId(), this.table.discardedQueue(), now, MessageTable.text(null), 0L, MessageTable.text(null), 0L, MessageTable.text(null));
+        return List.of(slot, UUID.randomUUID().toString(), "", "", "", "", MessageTable.text(null), "", now, 0L,
+                INTERRUPT, 0, MessageTable.text(null), this.table.hubId(), this.table.discardedQueue(), now,
+                MessageTable.text(null), 0L, MessageTable.text(null), 0L, MessageTable.text(null));
     }
 
     Map<String, Boolean> findWithdrawn(List<StoredMessage> running) {
