@@ -48,6 +48,8 @@ final class Run implements AutoCloseable {
      */
     private static final Duration BOUND = Duration.ofSeconds(20);
 
+    private static final Duration LOCAL_ROUND_TRIP = Duration.ofMillis(2);
+
     /** To open a connection, find a message, and activate its receiver. */
     private static final int ROUND_TRIPS_TO_BEGIN = 30;
 
@@ -336,8 +338,13 @@ final class Run implements AutoCloseable {
     Duration bound() {
         boolean sharedLimit = this.plan.has(Feature.LIMITED_MESSAGES) || this.plan.has(Feature.GROUPED_MESSAGES);
         int entities = sharedLimit ? this.plan.all(Behavior.class).size() * this.plan.all(Access.class).size() : 1;
-        int turns = entities * this.plan.all(Feature.class).size() * (sharedLimit ? groups(entities) : 1);
+        int turns = entities * this.plan.all(Feature.class).size() * (sharedLimit ? groups(entities) * passes() : 1);
         return bound(turns + (this.plan.has(Behavior.BUSY) ? 2 : 0));
+    }
+
+    /** Return how often one step queues: a retry and a compensation each do so again. */
+    private int passes() {
+        return (this.plan.has(Behavior.THROWING) ? 2 : 1) * (this.plan.has(Feature.COMPENSATED_MESSAGES) ? 2 : 1);
     }
 
     /**
@@ -357,7 +364,7 @@ final class Run implements AutoCloseable {
      * entity busy can precede each turn.
      */
     Duration bound(int turns) {
-        Duration turn = this.plan.latency()
+        Duration turn = Collections.max(List.of(this.plan.latency(), LOCAL_ROUND_TRIP))
             .multipliedBy(ROUND_TRIPS_PER_TURN)
             .plus(this.plan.delay(Delay.Of.CALLS).multipliedBy(2));
         return this.plan.all(Event.class)
