@@ -423,4 +423,15 @@ enum Feature {
         this.script = script;
     }
 
+    /** Return how many turns of its entity a round can queue at once, without retries. */
+    int turns() {
+        return switch (this) {
+            case GROUPED_MESSAGES, POSTPONED_AFTER_COMMITS -> 3;
+            case MESSAGES, MESSAGES_OF_CHILDREN, NAMED_MESSAGES, NAMED_MESSAGES_OF_CHILDREN, COMPENSATED_MESSAGES,
+                    POSTPONED_MESSAGES ->
+                2;
+            default -> 1;
+        };
+    }
+
 }

@@ -338,13 +338,12 @@ final class Run implements AutoCloseable {
     Duration bound() {
         boolean sharedLimit = this.plan.has(Feature.LIMITED_MESSAGES) || this.plan.has(Feature.GROUPED_MESSAGES);
         int entities = sharedLimit ? this.plan.all(Behavior.class).size() * this.plan.all(Access.class).size() : 1;
-        int turns = entities * this.plan.all(Feature.class).size() * (sharedLimit ? groups(entities) * passes() : 1);
+        int attempts = this.plan.all(Feature.class).stream().mapToInt(Feature::turns).sum()
+                * (this.plan.has(Behavior.THROWING) ? 2 : 1);
+        // A compensation queues behind all others again.
+        int passes = this.plan.has(Feature.COMPENSATED_MESSAGES) ? 2 : 1;
+        int turns = entities * attempts * (sharedLimit ? groups(entities) * passes : 1);
         return bound(turns + (this.plan.has(Behavior.BUSY) ? 2 : 0));
-    }
-
-    /** Return how often one step queues: a retry and a compensation each do so again. */
-    private int passes() {
-        return (this.plan.has(Behavior.THROWING) ? 2 : 1) * (this.plan.has(Feature.COMPENSATED_MESSAGES) ? 2 : 1);
     }
 
     /**
