@@ -22,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Runs applications that are generated from seeds, on real members and PostgreSQL. Each
  * run leaves its {@link Journal} and the hub's tables in {@code target/generated/<seed>}.
+ * A failed run leaves a thread dump.
  */
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
