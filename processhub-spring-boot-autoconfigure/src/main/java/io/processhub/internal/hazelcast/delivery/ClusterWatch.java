@@ -189,7 +189,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
             .toList();
         boolean changed = !self.equals(this.lastSelf) || !nodes.equals(this.lastNodes);
         if (changed && nodes.contains(self)) {
-            if (!this.lastNodes.containsAll(nodes)) {
+            if (!this.lastNodes.containsAll(nodes) && !HazelcastCluster.isCallOnly(cluster.getLocalMember())) {
                 this.partitions.nodesJoined();
             }
             this.lastSelf = self;
