@@ -84,13 +84,18 @@ final class ScenarioCluster {
      * owner} is down.
      */
     ChildKey child(SimNode owner, SimNode next) {
+        return children(owner, next, 1).getFirst();
+    }
+
+    /** Like {@link #child}, for several keys. */
+    List<ChildKey> children(SimNode owner, SimNode next, int count) {
         List<Member> members = this.a.members();
         List<Member> others = members.stream().filter((member) -> !member.id().equals(owner.id())).toList();
         return IntStream.range(0, 1000)
             .mapToObj((i) -> ChildKey.of("k" + i))
             .filter((key) -> owner(key, members).equals(owner.id()) && owner(key, others).equals(next.id()))
-            .findFirst()
-            .orElseThrow();
+            .limit(count)
+            .toList();
     }
 
     static MemberId owner(ChildKey key, List<Member> members) {

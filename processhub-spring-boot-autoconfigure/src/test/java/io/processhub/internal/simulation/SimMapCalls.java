@@ -25,6 +25,8 @@ final class SimMapCalls {
 
     private int lostCalls;
 
+    private int freedClaims;
+
     SimMapCalls(Simulation simulation, Scheduler scheduler, SimNode node) {
         this.simulation = simulation;
         this.scheduler = scheduler;
@@ -36,6 +38,12 @@ final class SimMapCalls {
      * respond when all have completed.
      */
     void call(Effect.CallMap call) {
+        for (RegistryCommand command : call.commands()) {
+            if (command instanceof RegistryCommand.Transfer transfer && transfer.target() == null
+                    && !transfer.member().equals(this.node.id())) {
+                this.freedClaims++;
+            }
+        }
         if (this.simulation.network().losesCall()) {
             this.lostCalls++;
             timeOut(call);
@@ -82,6 +90,11 @@ final class SimMapCalls {
     /** Return how many calls never reached the map. */
     int lostCalls() {
         return this.lostCalls;
+    }
+
+    /** Return how many commands were sent to free the claims of other members. */
+    int freedClaims() {
+        return this.freedClaims;
     }
 
     private void noteRetiring(RegistryCommand command) {

@@ -221,6 +221,10 @@ final class SimNode {
         return this.grants;
     }
 
+    int freedClaims() {
+        return this.mapCalls.freedClaims();
+    }
+
     int lostMapCalls() {
         return this.mapCalls.lostCalls();
     }
