@@ -39,7 +39,7 @@ final class ClaimDecisions {
     private final Duration retryDelay;
 
     /**
-     * The time allowed for the new owners to take over a child from a departed member.
+     * The time allowed for the new owners to announce a takeover from a departed member.
      * After that, the oldest member removes the departed member's claim.
      */
     private final Duration freeClaimDelay;
@@ -143,7 +143,7 @@ final class ClaimDecisions {
             if (!this.promotions.correctRole(row, claim, owners)) {
                 stay(row, claim, child);
             }
-            free(row);
+            free(row, owners);
         }
         else if (child != null && child.phase().hasThread()
                 && !this.migration.shouldTransferWhileRunning(row, owners)) {
@@ -179,16 +179,17 @@ final class ClaimDecisions {
             }
         }
         else {
-            free(row);
+            free(row, owners);
         }
     }
 
-    private void free(ChildRecord row) {
+    private void free(ChildRecord row, List<Member> owners) {
         if (this.roles.hasDepartedHolder(row) && this.member.isOldest() && !this.calls.isBusy(row.key())) {
             Instant due = this.member.now().minus(this.freeClaimDelay);
             this.roles.departedClaims(row)
                 .stream()
                 .filter((claim) -> !this.member.membership().departure(claim.member()).isAfter(due))
+                .filter((claim) -> !this.claims.isBeingTakenOver(row, claim, owners))
                 .findFirst()
                 .ifPresent((claim) -> this.claims.free(row, claim));
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Issues the registry commands that take, transfer, release and renew claims. */
 record Claims(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
-        Promotions promotions, Quarantine quarantine) {
+        Promotions promotions, Quarantine quarantine, CrashHistory crashes) {
 
     /** Request a claim for this member, replacing the claims of departed members. */
     void take(ChildRecord row, Role role) {
@@ -31,6 +31,20 @@ record Claims(LocalMember member, LocalChildren children, MapCalls calls, Strate
                     this.quarantine.markForTakeover(row)));
             this.quarantine.recordTakeover(row);
         }
+    }
+
+    /**
+     * Return whether the next owner knows that a claim's member is lost, and can replace
+     * the claim without waiting for another replica.
+     */
+    boolean isBeingTakenOver(ChildRecord row, Claim lost, List<Member> owners) {
+        MemberId taker = Roles.ownerWithoutClaim(row, owners);
+        if (taker == null || !this.crashes.hasAnnounced(taker, lost.member())) {
+            return false;
+        }
+        int live = this.roles.live(row).size();
+        boolean awaitsPromotion = live > 0 && this.roles.lacksActive(row);
+        return live < this.strategies.copies() && !awaitsPromotion && !this.quarantine.blocksReplicas(row);
     }
 
     /**

@@ -130,7 +130,8 @@ final class CoordinatorParts {
                 retryDelay);
 
         Promotions promotions = new Promotions(member, this.children, calls, this.roles, this.quarantine);
-        Claims claims = new Claims(member, this.children, calls, strategies, this.roles, promotions, this.quarantine);
+        Claims claims = new Claims(member, this.children, calls, strategies, this.roles, promotions, this.quarantine,
+                this.crashes);
         FailedChildRelocator unfit = new FailedChildRelocator(member, this.children, this.registry, strategies,
                 this.roles, this.effectiveSettings, claims, this.moveRequests::isPinned, relocations);
         RestoredChildren restored = new RestoredChildren(member, view, new TakeoverRateLimiter(settings.recovery()));

@@ -43,6 +43,8 @@ final class CrashHistory {
 
     private final Set<MemberId> informed = new HashSet<>();
 
+    private final Set<Announcement> announcements = new HashSet<>();
+
     private boolean purgeScheduled;
 
     CrashHistory(LocalMember member, Duration window) {
@@ -59,6 +61,17 @@ final class CrashHistory {
      */
     private record Entry(long startId, long epoch, int crashes, MemberId lost, MemberId taker, long survivedMillis,
             Instant at) {
+    }
+
+    private record Announcement(MemberId taker, MemberId lost) {
+    }
+
+    /**
+     * Return whether another member has announced the takeover of any child from a lost
+     * member, which proves that it knows of the loss.
+     */
+    boolean hasAnnounced(MemberId taker, MemberId lost) {
+        return this.announcements.contains(new Announcement(taker, lost));
     }
 
     /** Return how many consecutive members were lost, including this claim's holder. */
@@ -133,7 +146,12 @@ final class CrashHistory {
     }
 
     void receive(Message.Takeovers message) {
-        message.takeovers().forEach(this::add);
+        for (Takeover takeover : message.takeovers()) {
+            add(takeover);
+            if (takeover.crashes() > 0) {
+                this.announcements.add(new Announcement(takeover.taker(), takeover.lost()));
+            }
+        }
     }
 
     private boolean add(Takeover takeover) {
@@ -161,6 +179,9 @@ final class CrashHistory {
             this.member.later(RETENTION, () -> {
                 Instant oldest = this.member.now().minus(this.window).minus(RETENTION);
                 this.entries.values().removeIf((entry) -> entry.at().isBefore(oldest));
+                Set<MemberId> lost = new HashSet<>();
+                this.entries.values().forEach((entry) -> lost.add(entry.lost()));
+                this.announcements.removeIf((announcement) -> !lost.contains(announcement.lost()));
                 this.purgeScheduled = false;
                 schedulePurge();
             });
@@ -184,6 +205,8 @@ final class CrashHistory {
         this.informed.removeIf((id) -> !this.member.membership().isPresent(id));
         for (Member other : this.member.membership().others()) {
             if (this.informed.add(other.id())) {
+                // A member that has returned can be lost again.
+                this.announcements.removeIf((announcement) -> announcement.lost().equals(other.id()));
                 List<Takeover> all = new ArrayList<>();
                 this.entries.forEach((key,
                         entry) -> all.add(new Takeover(key, entry.startId(), entry.epoch(), entry.crashes(),

@@ -21,9 +21,9 @@
  * <b>General design decisions</b>
  * <ul>
  * <li>Takeovers and promotions take precedence over moves and other queued work.</li>
- * <li>If no owner takes a departed member's claim, the oldest member frees it after a
- * delay. An owner that joined after the departure therefore does not need to learn of
- * it.</li>
+ * <li>If an owner announces no takeover from a departed member, the oldest member frees
+ * the claim after a delay. An owner that joined after the departure therefore does not
+ * need to learn of it.</li>
  * <li>A running child is identified by the epoch under which it was started, so that its
  * notifications still match after it has switched to another claim.</li>
  * <li>A manual restart increments the incarnation number in the claim. It needs no
