@@ -80,6 +80,8 @@ final class AotCache {
     private static void train(List<String> classPath) throws IOException {
         try (TestJvm training = jvm(SampleApplication.class, classPath)
             .options("-XX:AOTCacheOutput=" + CACHE, "-Dspring.context.exit=onRefresh")
+            // This cache only has to shorten the startup.
+            .options("-Dio.processhub.rehearsal-seconds=0")
             .start("server.port=0", "sample.directory=" + FOLDER.resolve("data"),
                     "processhub.cluster.port=" + FreePorts.first(10))) {
             assertThat(training.exitCode()).withFailMessage(training::ending).isZero();

@@ -1,0 +1,133 @@
+package io.processhub.internal.autoconfigure.rehearsal;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogMuting;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
+import org.slf4j.Logger;
+
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.env.Environment;
+
+/**
+ * Runs the steps of the rehearsal within a timeout, and logs the result. It runs before
+ * the application's beans exist, so it cannot reach them through JVM-wide registries such
+ * as that of Micrometer's context propagation.
+ */
+public final class Rehearsal implements BeanFactoryPostProcessor {
+
+    /** The timeout, for tests and benchmarks. Zero skips the rehearsal. */
+    static final String SECONDS = "io.processhub.rehearsal-seconds";
+
+    private static final Logger log = EscapingLogger.of(Rehearsal.class);
+
+    private final Environment environment;
+
+    private final Class<?> autoConfiguration;
+
+    private final CompletableFuture<Duration> result = new CompletableFuture<>();
+
+    private volatile String step = "startup";
+
+    public Rehearsal(Environment environment, Class<?> autoConfiguration) {
+        this.environment = environment;
+        this.autoConfiguration = autoConfiguration;
+    }
+
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        Duration timeout = Duration.ofSeconds(this.environment.getProperty(SECONDS, Long.class, 30L));
+        if (!timeout.isPositive()) {
+            return;
+        }
+        log.info("Training run: rehearsing with temporary members on loopback, for up to {} s.", timeout.toSeconds());
+        if (log.isDebugEnabled()) {
+            runWithin(timeout);
+        }
+        else {
+            // The deliberate crash would otherwise log errors.
+            LogMuting.run("io.processhub.internal", () -> LogMuting.run("com.hazelcast", () -> runWithin(timeout)));
+        }
+        if (this.result.isCompletedExceptionally()) {
+            log.warn(
+                    "The rehearsal did not finish its {}: {}. The training run continues, but its cache may be less"
+                            + " effective. For details, set logging.level.{} to debug.",
+                    this.step, this.result.exceptionNow().toString(), Rehearsal.class.getPackageName());
+        }
+        else {
+            log.info("Rehearsed starts, calls, a join, a takeover and a leave in {} ms.",
+                    this.result.resultNow().toMillis());
+        }
+    }
+
+    private void runWithin(Duration timeout) {
+        long begin = Time.nanos();
+        Thread thread = Threads.platform("processhub-rehearsal").start(this::run);
+        try {
+            try {
+                // Reserve a tenth of the time for stopping the members.
+                this.result.get(timeout.toMillis() * 9 / 10, TimeUnit.MILLISECONDS);
+            }
+            catch (ExecutionException ex) {
+                log.debug("The rehearsal failed", ex);
+            }
+            catch (TimeoutException ex) {
+                abort(thread, ex);
+            }
+            thread.join(timeout.minus(Time.since(begin)));
+        }
+        catch (InterruptedException ex) {
+            abort(thread, ex);
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void abort(Thread thread, Exception cause) {
+        if (this.result.completeExceptionally(cause)) {
+            thread.interrupt();
+        }
+    }
+
+    private void run() {
+        long begin = Time.nanos();
+        try (RehearsalCluster cluster = new RehearsalCluster(this.autoConfiguration,
+                RehearsalProperties.of(this.environment))) {
+            cluster.join();
+            cluster.join();
+            begin("starts");
+            cluster.startChildren();
+            begin("calls");
+            cluster.callChildren();
+            begin("join");
+            cluster.join();
+            begin("takeover");
+            cluster.killOldest();
+            cluster.callChildren();
+            begin("leave");
+            // The remaining members need a third one to keep their quorum.
+            cluster.join();
+            cluster.stopOldest();
+            this.result.complete(Time.since(begin));
+        }
+        catch (InterruptedException | ExecutionException | RuntimeException | LinkageError ex) {
+            this.result.completeExceptionally(ex);
+        }
+    }
+
+    private void begin(String step) throws InterruptedException {
+        // The previous step may have consumed the interrupt.
+        if (this.result.isDone()) {
+            throw new InterruptedException();
+        }
+        log.debug("Rehearsing the {}", step);
+        this.step = step;
+    }
+
+}
