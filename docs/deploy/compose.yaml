@@ -2,9 +2,14 @@
 # To see their HTTP ports, run: docker compose -f docs/deploy/compose.yaml ps
 services:
   app:
-    image: eclipse-temurin:25-jre
-    command: java -XX:+ExitOnOutOfMemoryError -XX:MaxRAMPercentage=60 -jar /app.jar
-    volumes: ["../../sample-app/target/sample-app-0.1.0-SNAPSHOT.jar:/app.jar:ro"]
+    build:
+      context: ../../sample-app/target
+      dockerfile: ../../docs/deploy/Dockerfile
+      args:
+        JAR: sample-app-0.1.0-SNAPSHOT.jar
+        # The sample trains on its embedded database, with a quorum as under the preset.
+        TRAINING_ARGS: --sample.directory=/tmp/training --processhub.partition-tolerance.strategy=majority-quorum
+    command: java -XX:AOTCache=app.aot -XX:+ExitOnOutOfMemoryError -XX:MaxRAMPercentage=60 -jar app.jar
     deploy: {replicas: 3}
     environment:
       PROCESSHUB_PRESET: database
