@@ -6,13 +6,16 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.spi.ToolProvider;
 
 import io.processhub.support.TestJvm;
 import io.processhub.test.FreePorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Builds a JDK AOT cache, which cuts the startup time of members by a third. The cache
@@ -37,6 +40,28 @@ final class AotCache {
      */
     static TestJvm.Builder jvm(Class<?> main) {
         return jvm(main, CLASS_PATH).options("-XX:AOTCache=" + CACHE);
+    }
+
+    /**
+     * Train a cache as the Compose file does, and return a factory of production JVMs
+     * that fail if they cannot use it.
+     */
+    static Supplier<TestJvm.Builder> trainForProduction(Class<?> main) throws IOException {
+        Path folder = Files.createTempDirectory(FOLDER, "production").toAbsolutePath();
+        Path cache = folder.resolve("sample.aot");
+        try (TestJvm training = TenantDeployment.productionJvm(SampleApplication.class)
+            .classPath(CLASS_PATH)
+            .options("-XX:AOTCacheOutput=" + cache, "-Dspring.context.exit=onRefresh")
+            .start("server.port=0", "sample.directory=" + folder.resolve("data"),
+                    "processhub.cluster.port=" + FreePorts.first(10),
+                    "processhub.partition-tolerance.strategy=majority-quorum")) {
+            await().atMost(Duration.ofMinutes(5)).until(() -> !training.isAlive());
+            assertThat(training.exitCode()).withFailMessage(training::ending).isZero();
+            training.log().lines().filter((line) -> line.contains("Rehearsal")).forEach(System.out::println);
+        }
+        return () -> TenantDeployment.productionJvm(main)
+            .classPath(CLASS_PATH)
+            .options("-XX:AOTCache=" + cache, "-XX:AOTMode=on");
     }
 
     private static TestJvm.Builder jvm(Class<?> main, List<String> classPath) {

@@ -393,6 +393,18 @@ class SlowMembersIT {
         });
     }
 
+    @Tag("long")
+    @Test
+    void withACacheAllChildrenRunWithinTwoSecondsOfAKillOnHalfACore() throws Exception {
+        try (TenantDeployment platform = new TenantDeployment("kill-half-core", 3)) {
+            platform.useTrainedJvms();
+            platform.limitCpu(0.5);
+            Instance oldest = platform.deploy(1).getFirst();
+            start(platform, 2, Mix.WRITES_AND_TRANSACTIONS);
+            assertTakeover(platform, "kill -9 of the oldest of three", oldest, () -> platform.kill(oldest), AFTER_KILL);
+        }
+    }
+
     /** The JVMs are fresh, and the takeover overlaps with Hazelcast's repartitioning. */
     @Tag("long")
     @Test

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.processhub.deployed.TenantInstance;
@@ -48,9 +49,9 @@ final class TenantDeployment extends Platform {
 
     private double cores;
 
-    private boolean small;
-
     private List<String> classPath = TestJvm.classPath();
+
+    private Supplier<TestJvm.Builder> jvms = () -> productionJvm(TenantInstance.class).classPath(this.classPath);
 
     private int lastPlace;
 
@@ -68,7 +69,12 @@ final class TenantDeployment extends Platform {
 
     /** Use small heaps and only C1, so that many instances fit on one machine. */
     void useSmallJvms() {
-        this.small = true;
+        this.jvms = () -> AotCache.jvm(TenantInstance.class);
+    }
+
+    /** Use production JVMs with the AOT cache of a full training run. */
+    void useTrainedJvms() throws IOException {
+        this.jvms = AotCache.trainForProduction(TenantInstance.class);
     }
 
     /** Set the class path of the instances that start from now on. */
@@ -100,8 +106,7 @@ final class TenantDeployment extends Platform {
 
     private Instance launch(String role, String... more) throws IOException {
         int place = nextPlace();
-        TestJvm.Builder jvm = this.small ? AotCache.jvm(TenantInstance.class)
-                : productionJvm(TenantInstance.class).classPath(this.classPath);
+        TestJvm.Builder jvm = this.jvms.get();
         if (this.cores > 0) {
             if (!this.limits.containsKey(place)) {
                 this.limits.put(place, new CpuLimit(this.cores));
