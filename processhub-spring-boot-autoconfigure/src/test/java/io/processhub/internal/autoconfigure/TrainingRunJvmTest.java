@@ -61,7 +61,7 @@ class TrainingRunJvmTest {
             assertThat(List.of(byDefault.exitCode(), listed.exitCode(), checkpoint.exitCode())).containsExactly(0, 0,
                     1);
             assertThat(joined).isEmpty();
-            assertThat(byDefault.log()).contains("Training run");
+            assertThat(byDefault.log()).contains("Training run", "this member joins no cluster");
             assertThat(checkpoint.log()).contains("APPLICATION FAILED TO START", "spring.context.checkpoint");
         }
     }
