@@ -127,11 +127,6 @@ final class BenchCluster implements AutoCloseable {
         return this.members.stream().map(MemberProcess::receive).toList();
     }
 
-    /** Read a timestamp response from every member and return the latest. */
-    long latestResponse() {
-        return this.members.stream().mapToLong((member) -> Long.parseLong(member.receive())).max().orElseThrow();
-    }
-
     /** Wait until all children are running and none has moved for a while. */
     Summary awaitSettled(int children) {
         Summary before = Summary.awaitRunning(this, children);

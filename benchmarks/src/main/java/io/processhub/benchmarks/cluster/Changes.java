@@ -8,9 +8,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** Measures how children are affected when members join, leave or crash. */
 final class Changes {
+
+    static final String DOWNTIME = "downtime of a moved child";
 
     private static final Duration FIRST_MOVE = Duration.ofSeconds(15);
 
@@ -78,18 +81,17 @@ final class Changes {
         MemberProcess victim = this.cluster.members().remove(index);
         long cpu = this.cluster.cpu();
         long killed = victim.kill();
-        boolean isHub = this.cluster.subject().isHub();
-        if (isHub) {
-            this.cluster.members().forEach((member) -> member.send("registered " + children + " " + victim.id()));
-        }
-        long registered = isHub ? this.cluster.latestResponse() : 0;
         long lastBegin = Summary.awaitRunning(this.cluster, children).lastBegin();
         String what = "kill -9 of one of three, " + when + ": ";
         this.samples.millis(what + "all run again", lastBegin - killed);
         this.samples.millis(what + "CPU time of the others", (this.cluster.cpu() - cpu) / 1000);
-        if (isHub) {
+        this.samples.millis(what + DOWNTIME,
+                times(killed).filter((child) -> child.begin() >= killed)
+                    .mapToDouble((child) -> child.begin() - killed)
+                    .toArray());
+        if (this.cluster.subject().isHub()) {
             this.samples.millis(what + "seen by all", latest(this.cluster.all("changed")) - killed);
-            this.samples.millis(what + "registered on every member", registered - killed);
+            this.cluster.all("registered " + children + " " + victim.id());
         }
         victim.end();
     }
@@ -111,6 +113,9 @@ final class Changes {
         MemberProcess newcomer = this.cluster.launch();
         this.cluster.members().add(newcomer);
         newcomer.awaitReady();
+        awaitFirstMove(newcomer);
+        // Checking the membership sends requests, so it must not overlap the moves.
+        this.cluster.awaitSettled(children);
         this.cluster.awaitMembers();
         long joined = this.cluster.all("changed")
             .stream()
@@ -118,14 +123,13 @@ final class Changes {
             .filter((changed) -> changed > launched)
             .min()
             .orElseThrow();
-        awaitFirstMove(newcomer);
         Summary summary = this.cluster.awaitSettled(children);
         lastMoved(what + ": last child moved", summary, joined);
-        double[] pauses = pauses(joined);
-        this.samples.add(what + ": moved", "% of the children", 100.0 * pauses.length / children);
+        double[] downtimes = downtimes(joined);
+        this.samples.add(what + ": moved", "% of the children", 100.0 * downtimes.length / children);
         this.samples.add(what + ": moved between existing members", "% of the children",
                 100.0 * begunElsewhere(newcomer, joined) / children);
-        this.samples.millis(what + ": pause of a child", pauses);
+        this.samples.millis(what + ": " + DOWNTIME, downtimes);
     }
 
     /**
@@ -161,7 +165,7 @@ final class Changes {
         Summary summary = this.cluster.awaitSettled(this.samples.children());
         lastMoved("graceful leave of the fourth: last child moved", summary, began);
         this.samples.millis("graceful leave of the fourth: shutdown complete", Long.parseLong(times[1]) - began);
-        this.samples.millis("graceful leave of the fourth: pause of a child", pauses(began));
+        this.samples.millis("graceful leave of the fourth: " + DOWNTIME, downtimes(began));
         this.cluster.members().remove(leaver);
         leaver.end();
     }
@@ -170,7 +174,13 @@ final class Changes {
      * Return the microseconds between each moved child's stop and its next start. A value
      * is negative if the two instances overlapped.
      */
-    private double[] pauses(long since) {
+    private double[] downtimes(long since) {
+        return times(since).filter((child) -> child.begin() >= since && child.end() >= since)
+            .mapToDouble((child) -> child.begin() - child.end())
+            .toArray();
+    }
+
+    private Stream<Times> times(long since) {
         Map<String, Times> times = new HashMap<>();
         for (String answer : this.cluster.all("since " + since)) {
             Arrays.stream(answer.split(" ")).filter((text) -> !text.isEmpty()).forEach((text) -> {
@@ -178,11 +188,7 @@ final class Changes {
                 times.merge(parts[0], new Times(Long.parseLong(parts[1]), Long.parseLong(parts[2])), Times::and);
             });
         }
-        return times.values()
-            .stream()
-            .filter((child) -> child.begin() >= since && child.end() >= since)
-            .mapToDouble((child) -> child.begin() - child.end())
-            .toArray();
+        return times.values().stream();
     }
 
 }

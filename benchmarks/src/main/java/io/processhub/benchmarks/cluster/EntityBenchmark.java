@@ -182,7 +182,10 @@ public final class EntityBenchmark {
             // Every subject grows from two members to three.
             stop(this.cluster.members().removeLast());
         }
-        phase("join", () -> underCalls("Join", this.cluster.members(), this::join));
+        phase("join", () -> {
+            underCalls("Join", this.cluster.members(), this::join);
+            this.cluster.awaitMembers();
+        });
         phase("leave", () -> {
             visit(0, count, CALLERS);
             MemberProcess leaver = this.cluster.members().removeLast();
@@ -253,7 +256,6 @@ public final class EntityBenchmark {
         }
         this.samples.millis("Join: from launch to the first entity", MemberProcess.now() - began);
         this.cluster.members().add(joining);
-        this.cluster.awaitMembers();
     }
 
     private static long stop(MemberProcess member) throws IOException {

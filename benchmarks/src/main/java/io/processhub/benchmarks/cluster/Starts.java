@@ -105,29 +105,27 @@ final class Starts {
         this.cluster.first()
             .send("start 0 " + this.children + " " + this.cluster.subject().child() + " "
                     + this.cluster.settings().perCall());
-        boolean isHub = this.cluster.subject().isHub();
-        if (isHub) {
-            this.cluster.members().forEach((member) -> member.send("registered " + this.children + " -"));
-        }
         String[] call = this.cluster.first().receive().split(" ");
-        long registered = isHub ? this.cluster.latestResponse() : 0;
         long lastBegin = Summary.awaitRunning(this.cluster, this.children).lastBegin();
         long began = Long.parseLong(call[0]);
         if (!when.startsWith("for")) {
-            this.samples.millis("start " + calls() + ", " + when, Math.max(registered, lastBegin) - began);
+            this.samples.millis("start " + calls() + ", " + when, lastBegin - began);
             this.samples.millis("start " + calls() + ", " + when + ": CPU time of all members",
                     (this.cluster.cpu() - cpu) / 1000);
+            this.samples.millis("start " + calls() + ", " + when + ": call returned", Long.parseLong(call[1]) - began);
+        }
+        if (this.cluster.subject().isHub()) {
+            this.cluster.all("registered " + this.children + " -");
         }
     }
 
     private void stop(String when) {
         this.cluster.first().send("stop 0 " + this.children + " " + this.cluster.settings().perCall());
-        this.cluster.members().forEach((member) -> member.send("unregistered " + this.children));
         String[] call = this.cluster.first().receive().split(" ");
-        long known = this.cluster.latestResponse();
-        Summary.awaitRunning(this.cluster, 0);
+        long lastEnd = Summary.awaitRunning(this.cluster, 0).lastEnd();
+        this.cluster.all("unregistered " + this.children);
         this.samples.millis("stop " + calls() + ", " + when,
-                Math.max(known, Long.parseLong(call[1])) - Long.parseLong(call[0]));
+                Math.max(lastEnd, Long.parseLong(call[1])) - Long.parseLong(call[0]));
     }
 
     private String calls() {

@@ -47,14 +47,14 @@ final class Termination {
         long had = Long.parseLong(leaver.ask("summary").split(" ")[0]);
         long signalled = leaver.signal("TERM");
         Summary summary = Summary.awaitRunning(cluster, children);
+        leaver.awaitEnd();
+        this.samples.millis(WHAT + "process exited", MemberProcess.now() - signalled);
         long moved = moves(cluster) - before;
         if (moved != had) {
             throw new IllegalStateException(moved + " of " + had + " children moved with their states");
         }
         this.samples.add(WHAT + "children moved with their state", "", (double) moved);
         this.samples.millis(WHAT + "all running on the other member", summary.lastBegin() - signalled);
-        leaver.awaitEnd();
-        this.samples.millis(WHAT + "process exited", MemberProcess.now() - signalled);
     }
 
     /** Return the total number of moves, as counted in the children's own state. */
