@@ -17,18 +17,7 @@ final class Calls {
 
     private static final long SLICE_MILLIS = 200;
 
-    /**
-     * Three JVMs on two processors need up to 35 seconds to JIT-compile the code for
-     * remote calls.
-     */
-    private static final long REMOTE_WARM_UP_MILLIS = 40_000;
-
-    private static final long LOCAL_WARM_UP_MILLIS = 7_000;
-
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
-
-    /** Long enough to include all periodic work of the members. */
-    private static final Duration IDLE = Duration.ofSeconds(15);
 
     /** Limits the wait for JIT compilation to subside. */
     private static final int MAX_POLLS = 18;
@@ -43,34 +32,39 @@ final class Calls {
     }
 
     void measure() {
-        measureWarm("remote", REMOTE_WARM_UP_MILLIS);
-        measureWarm("local", LOCAL_WARM_UP_MILLIS);
+        measureColdAndWarm("remote");
+        measureColdAndWarm("local");
     }
 
-    /**
-     * Warm up with both one and many callers, which take different code paths, and
-     * measure.
-     */
-    private void measureWarm(String where, long millis) {
+    /** Warm up with both one and many callers, which take different code paths. */
+    void warmUp(String where) {
+        WarmUp.run(this.cluster, this.samples, where + " calls", () -> {
+            call(where, 64, 1000);
+            call(where, 1, 1000);
+        });
+    }
+
+    private void measureColdAndWarm(String where) {
+        // Within one turn, because the compilers would catch up during another's slices.
         this.cluster.inTurn(() -> {
-            call(where, 1, millis / 20);
-            call(where, 64, millis);
-            call(where, 1, millis / 20);
+            measureSlices(where, 1, WarmUp.COLD);
+            measureSlices(where, 64, WarmUp.COLD);
+            warmUp(where);
         });
         for (int i = 0; i < this.cluster.settings().repeats(); i++) {
-            measure(where, 1);
-            measure(where, 64);
+            measureSlices(where, 1, "");
+            measureSlices(where, 64, "");
         }
     }
 
-    private void measure(String where, int callers) {
+    private void measureSlices(String where, int callers, String suffix) {
         List<Slice> slices = new ArrayList<>();
         for (int i = 0; i < SLICES; i++) {
             this.cluster.turns().take(() -> slices.add(call(where, callers, SLICE_MILLIS)));
         }
         String what = "ask " + where + ", " + callers + ((callers == 1) ? " caller" : " callers");
-        this.samples.add(what, "/s", slices.stream().mapToDouble(Slice::perSecond).average().orElseThrow());
-        this.samples.add(what + ", p50", "µs",
+        this.samples.add(what + suffix, "/s", slices.stream().mapToDouble(Slice::perSecond).average().orElseThrow());
+        this.samples.add(what + ", p50" + suffix, "µs",
                 Figure.quantile(slices.stream().mapToDouble(Slice::medianNanos).toArray(), 0.5) / 1000);
     }
 
@@ -96,7 +90,7 @@ final class Calls {
             before = share;
             share = share(POLL_INTERVAL);
         }
-        this.samples.add("idle: CPU time of all members", "% of a core", 100 * share(IDLE));
+        IdleCpu.measure(this.cluster, this.samples, "idle: CPU time of all members");
     }
 
     private double share(Duration time) {

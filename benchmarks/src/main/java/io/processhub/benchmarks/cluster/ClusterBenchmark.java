@@ -28,7 +28,7 @@ public final class ClusterBenchmark {
     public static final Map<String, String> DEFAULTS = Map.of("children", "10000", "strategies",
             "divergence,majority-quorum,hot-swap,handover,entities,pekko,pekko-jdbc,ignite", "only",
             String.join(",", Trial.PHASES).replace(",crash", ""), "heap", "512m", "gc", "Serial", "warmups", "15",
-            "repeats", "1", "per-call", "1000000");
+            "repeats", "1", "per-call", "1000000", "warm-up-millis", WarmUp.DEFAULT_LIMIT);
 
     private ClusterBenchmark() {
     }
@@ -40,7 +40,7 @@ public final class ClusterBenchmark {
         }
         Settings settings = new Settings(options.list("only"), memberFlags(options),
                 Path.of(options.text("out"), "logs"), options.number("warmups"), options.number("repeats"),
-                options.number("per-call"));
+                options.number("per-call"), options.number("warm-up-millis"));
         for (int run = 0; run < options.number("runs"); run++) {
             for (int children : options.numbers("children")) {
                 List<List<String>> groups = withTheirCommits(options.list("strategies"));

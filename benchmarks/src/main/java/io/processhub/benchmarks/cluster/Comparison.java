@@ -50,6 +50,9 @@ public final class Comparison {
             new Row("Remote calls, 64 callers", "ask remote, 64 callers", false),
             new Row("Local calls, 64 callers", "ask local, 64 callers", false),
             new Row("Heap per child, summed over all members", "heap per child, summed over all members", false),
+            new Row("Idle CPU time", "idle: CPU time of all members", false),
+            new Row("Idle CPU time without the compiler", "idle: CPU time of all members" + IdleCpu.WITHOUT_COMPILER,
+                    false),
             new Row("Three members ready", "three members ready", false),
             new Row("Confirmed writes on PostgreSQL, 64 callers", "confirmed writes, 64 callers", false),
             new Row("First call to a passivated entity, p50", "first call to a passivated entity, p50", false));
@@ -79,7 +82,7 @@ public final class Comparison {
 
     private static Map<String, String> defaults(String... pairs) {
         Map<String, String> defaults = new HashMap<>(ClusterBenchmark.DEFAULTS);
-        defaults.put("only", "start,ask,join,crash,writes");
+        defaults.put("only", "start,ask,idle,join,crash,writes");
         defaults.put("warmups", "0");
         for (int i = 0; i < pairs.length; i += 2) {
             defaults.put(pairs[i], pairs[i + 1]);
@@ -94,7 +97,7 @@ public final class Comparison {
             List<String> lines = new ArrayList<>(
                     List.of("| Measurement | ProcessHub | Pekko | Ignite | Ratio to Pekko | Ratio to Ignite |",
                             "|---|---:|---:|---:|---:|---:|"));
-            for (Row row : ROWS) {
+            for (Row row : rows(report)) {
                 Figure ours = row.of(report, OURS, children);
                 Figure pekko = row.of(report, PEKKO, children);
                 // Ignite skips the join and the leave, which warm up the others for the
@@ -115,13 +118,26 @@ public final class Comparison {
         List<String> lines = new ArrayList<>(
                 List.of(String.format(Locale.ROOT, "| Measurement | %,d children | %,d children | Ratio |", few, many),
                         "|---|---:|---:|---:|"));
-        for (Row row : ROWS) {
+        for (Row row : rows(report)) {
             Figure small = row.of(report, OURS, few);
             Figure large = row.of(report, OURS, many);
             lines.add(line(row.title(), cell(small), cell(large), (row.total() && small != null && large != null)
                     ? ratio(large, small, (double) few / many) + " per child" : ratio(large, small, 1)));
         }
         report.summarize(lines);
+    }
+
+    /** Return the rows, each preceded by its cold variant if that was measured. */
+    private static List<Row> rows(Report report) {
+        List<Row> rows = new ArrayList<>();
+        for (Row row : ROWS) {
+            Row cold = new Row(row.title() + WarmUp.COLD, row.what() + WarmUp.COLD, row.total());
+            if (report.figures().stream().anyMatch((figure) -> figure.what().equals(cold.what()))) {
+                rows.add(cold);
+            }
+            rows.add(row);
+        }
+        return rows;
     }
 
     static String line(String... cells) {

@@ -132,7 +132,7 @@ public final class EntityBenchmark {
             Function<EntityBenchmark, Step> phases) throws IOException {
         Settings settings = new Settings(options.list("only"),
                 List.of("-Xmx" + options.text("heap"), "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"),
-                Path.of(options.text("out"), "logs"), 0, 0, 0);
+                Path.of(options.text("out"), "logs"), 0, 0, 0, 0);
         try (Postgres database = new Postgres();
                 BenchCluster cluster = new BenchCluster(settings, Subject.named(samples.subject()))) {
             EntityBenchmark benchmark = new EntityBenchmark(cluster, database, options, samples);
@@ -219,10 +219,7 @@ public final class EntityBenchmark {
 
     private void idle(String what) {
         this.cluster.awaitIdle();
-        Duration time = Duration.ofSeconds(15);
-        long before = this.cluster.cpu();
-        LockSupport.parkNanos(time.toNanos());
-        this.samples.add(what, "% of a core", 100.0 * (this.cluster.cpu() - before) / time.toNanos());
+        IdleCpu.measure(this.cluster, this.samples, what);
     }
 
     private void pause() throws IOException {

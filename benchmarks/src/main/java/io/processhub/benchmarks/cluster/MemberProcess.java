@@ -45,6 +45,8 @@ final class MemberProcess {
             throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // The CPU time of a compiler thread can be read only while the thread exists.
+        command.add("-XX:-UseDynamicNumberOfCompilerThreads");
         command.addAll(jvm);
         command.addAll(List.of("-cp", subject.classPath(), subject.main().getName()));
         command.addAll(arguments);

@@ -46,7 +46,7 @@ public record OverloadBenchmark(BenchCluster cluster, JdbcTemplate jdbc, Options
      */
     public static final Map<String, String> DEFAULTS = Map.of("runs", "1", "only", String.join(",", SCENARIOS),
             "messages", "100000", "balances", "1000,100000", "workloads", "ledger,spread", "seconds", "60",
-            "warm-up-millis", "30000", "library", "", "heap", "512m", "gc", "Serial");
+            "warm-up-millis", WarmUp.DEFAULT_LIMIT, "library", "", "heap", "512m", "gc", "Serial");
 
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
@@ -57,7 +57,7 @@ public record OverloadBenchmark(BenchCluster cluster, JdbcTemplate jdbc, Options
             throw new IllegalArgumentException("only: " + options.text("only") + " (expected: " + SCENARIOS + ")");
         }
         Settings settings = new Settings(List.of(), ClusterBenchmark.memberFlags(options),
-                Path.of(options.text("out"), "logs"), 0, 1, 1);
+                Path.of(options.text("out"), "logs"), 0, 1, 1, options.number("warm-up-millis"));
         for (int run = 0; run < options.number("runs"); run++) {
             try (Postgres database = new Postgres("-c", "shared_preload_libraries=pg_stat_statements");
                     SingleConnectionDataSource observer = new SingleConnectionDataSource(database.url(), true);
@@ -105,7 +105,8 @@ public record OverloadBenchmark(BenchCluster cluster, JdbcTemplate jdbc, Options
 
     /** Return the rate of 64 callers. */
     private double fullLoad(String name, String workload) {
-        callers(workload + " 64 0", this.options.number("warm-up-millis"));
+        WarmUp.run(this.cluster, new Samples(this.report, this.cluster.subject().name(), 0), name,
+                () -> callers(workload + " 64 0", SAMPLE_SECONDS * 1000));
         double[] full = callers(workload + " 64 0", SAMPLE_SECONDS * 1000);
         add(name, "calls under ordinary full load", "/s", full[0] / SAMPLE_SECONDS);
         add(name, "p99 under ordinary full load", "ms", full[2]);

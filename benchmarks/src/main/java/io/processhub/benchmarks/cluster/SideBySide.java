@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import io.processhub.benchmarks.report.Report;
 
 /**
  * Compares ProcessHub with plain SQL, Pekko and Ignite in one run. The systems of a row
- * get the same warm-up and then alternate in {@link Slices}. Only a kill needs new
+ * each get a {@link WarmUp} and then alternate in {@link Slices}. Only a kill needs new
  * clusters for each repetition.
  */
 public final class SideBySide {
@@ -33,7 +34,7 @@ public final class SideBySide {
      * that commit.
      */
     public static final Map<String, String> DEFAULTS = Map.of("runs", "3", "only",
-            String.join(",", ROWS).replace(",messages", ""), "warm-up-millis", "45000", "millis", "2000", "callees",
+            String.join(",", ROWS).replace(",messages", ""), "warm-up-millis", WarmUp.DEFAULT_LIMIT, "millis", "2000", "callees",
             "threadless,pekko,ignite", "before", "", "library", "", "idle-timeout", "30s", "heap", "512m", "gc",
             "Serial");
 
@@ -56,7 +57,7 @@ public final class SideBySide {
         this.options = options;
         this.report = report;
         this.settings = new Settings(List.of(), ClusterBenchmark.memberFlags(options),
-                Path.of(options.text("out"), "logs"), 0, 1, CHILDREN);
+                Path.of(options.text("out"), "logs"), 0, 1, CHILDREN, options.number("warm-up-millis"));
     }
 
     /** Measure the selected rows, updating the report after each part. */
@@ -133,17 +134,19 @@ public final class SideBySide {
             database.execute(PekkoDurableMember.SCHEMA);
             cluster("entities", "--benchmark.database=" + database.url());
             cluster("pekko-jdbc", database.url());
-            long end = System.nanoTime() + 2_000_000L * this.options.number("warm-up-millis");
             // The warm-up also creates the entities that the slices call.
             int entities = Math.clamp(this.options.number("warm-up-millis") / 15, 2 * SLICES * FIRST_CALLS, 3000);
-            do {
-                for (BenchCluster cluster : this.clusters) {
+            for (BenchCluster cluster : this.clusters) {
+                cluster.first().ask("deposit-once 0 100 1");
+                Summary.awaitRunning(cluster, 0);
+                samples(cluster).add("First call to a passivated entity, p50" + WarmUp.COLD, "ms",
+                        cluster.first().numbers("deposit-once 0 100 1")[0] / 1e6);
+                WarmUp.run(cluster, samples(cluster), "first calls", () -> {
                     Summary.awaitRunning(cluster, 0);
                     cluster.first().ask("deposit-once 0 100 1");
                     cluster.first().ask("deposit-once 100 " + (entities - 100) + " 16");
-                }
+                });
             }
-            while (System.nanoTime() - end < 0);
             for (int run = 0; run < this.options.number("runs"); run++) {
                 this.clusters.forEach((cluster) -> Summary.awaitRunning(cluster, 0));
                 AtomicInteger next = new AtomicInteger();
@@ -159,13 +162,14 @@ public final class SideBySide {
 
     private void remote() throws IOException {
         for (String name : this.options.list("callees")) {
-            clusterWithChildren(name);
+            BenchCluster cluster = clusterWithChildren(name);
+            cluster.awaitIdle();
+            samples(cluster).add("Remote call, one caller, p50" + WarmUp.COLD, "µs",
+                    call(cluster, 1, this.options.number("millis"))[1] / 1000);
+            samples(cluster).add("Remote calls, 64 callers" + WarmUp.COLD, "/s",
+                    call(cluster, 64, this.options.number("millis"))[0]);
+            new Calls(cluster, samples(cluster)).warmUp("remote");
         }
-        int warmUp = this.options.number("warm-up-millis") / SLICES;
-        Slices.alternate(this.clusters, SLICES, (cluster) -> {
-            call(cluster, 64, warmUp / 2);
-            return call(cluster, 1, warmUp / 2)[0];
-        });
         int millis = this.options.number("millis") / SLICES;
         for (int run = 0; run < this.options.number("runs"); run++) {
             Slices.alternate(this.clusters, SLICES, (cluster) -> call(cluster, 1, millis)[1] / 1000)
@@ -196,6 +200,8 @@ public final class SideBySide {
         List<Figure> figures = this.report.figures()
             .stream()
             .filter((figure) -> List.of("sql", "passivated", "remote", "kill").contains(figure.table()))
+            // Puts each cold row next to its warm one.
+            .sorted(Comparator.comparing((Figure figure) -> figure.what().replace(WarmUp.COLD, "")))
             .toList();
         for (Figure one : figures) {
             for (Figure other : figures) {

@@ -54,7 +54,7 @@ record SqlBenchmark(BenchCluster cluster, Postgres database, Options options, Re
     }
 
     /**
-     * Warm up all the workloads before measuring any, because a new one invalidates
+     * Warm up all the workloads together, because a new one invalidates the
      * compiled code that they share.
      */
     private void deposits(List<String> workloads) {
@@ -62,20 +62,25 @@ record SqlBenchmark(BenchCluster cluster, Postgres database, Options options, Re
             .filter((row) -> this.options.list("only").contains(row) && workloads.contains(workload(row)))
             .toList();
         List<String> selected = rows.stream().map(SqlBenchmark::workload).distinct().toList();
-        for (int round = 0; round < SLICES; round++) {
-            selected.forEach((row) -> slices(row, 1, this.options.number("warm-up-millis") / SLICES / selected.size()));
+        if (selected.isEmpty()) {
+            return;
         }
+        rows.forEach((row) -> measureRow(row, WarmUp.COLD));
+        WarmUp.run(this.cluster, new Samples(this.report, "state", 1000), "deposits " + selected,
+                () -> selected.forEach((row) -> slices(row, 1, this.options.number("millis"))));
         for (int run = 0; run < this.options.number("runs"); run++) {
-            for (String row : rows) {
-                String what = TITLES.get(workload(row)) + (row.endsWith(DELAYED) ? ", 1 ms to the database" : "");
-                slices(row, SLICES, this.options.number("millis") / SLICES).forEach((system, result) -> {
-                    add(what, system, "/s", result.rate());
-                    if (!row.endsWith(DELAYED)) {
-                        add(what + ": the database's CPU time per call", system, "µs", result.cpuPerCall());
-                    }
-                });
-            }
+            rows.forEach((row) -> measureRow(row, ""));
         }
+    }
+
+    private void measureRow(String row, String suffix) {
+        String what = TITLES.get(workload(row)) + (row.endsWith(DELAYED) ? ", 1 ms to the database" : "");
+        slices(row, SLICES, this.options.number("millis") / SLICES).forEach((system, result) -> {
+            add(what + suffix, system, "/s", result.rate());
+            if (!row.endsWith(DELAYED)) {
+                add(what + ": the database's CPU time per call" + suffix, system, "µs", result.cpuPerCall());
+            }
+        });
     }
 
     private static String workload(String row) {

@@ -15,9 +15,6 @@ final class Starts {
 
     private static final int SINGLE = 300;
 
-    /** Number of single starts for warm-up. */
-    private static final int FIRST_SINGLE = 3000;
-
     private static final Duration CLEANUP_WAIT = Duration.ofSeconds(5);
 
     private final BenchCluster cluster;
@@ -47,6 +44,10 @@ final class Starts {
                     start("warming up");
                     stop("warming up");
                 }
+                WarmUp.run(this.cluster, this.samples, "bulk starts", () -> {
+                    start("warming up");
+                    stop("warming up");
+                });
             });
             for (int i = 0; i < this.cluster.settings().repeats(); i++) {
                 this.cluster.awaitIdle();
@@ -134,12 +135,17 @@ final class Starts {
     }
 
     void single() {
-        this.cluster.first().ask("single " + FIRST_SINGLE);
+        measureSingle(WarmUp.COLD);
+        WarmUp.run(this.cluster, this.samples, "single starts", () -> this.cluster.first().ask("single " + SINGLE));
+        measureSingle("");
+    }
+
+    private void measureSingle(String suffix) {
         double[] micros = Arrays.stream(this.cluster.first().ask("single " + SINGLE).split(" "))
             .mapToDouble((nanos) -> Double.parseDouble(nanos) / 1000)
             .toArray();
-        this.samples.add("single awaited start, p50", "µs", Figure.quantile(micros, 0.5));
-        this.samples.add("single awaited start, p99", "µs", Figure.quantile(micros, 0.99));
+        this.samples.add("single awaited start, p50" + suffix, "µs", Figure.quantile(micros, 0.5));
+        this.samples.add("single awaited start, p99" + suffix, "µs", Figure.quantile(micros, 0.99));
     }
 
 }

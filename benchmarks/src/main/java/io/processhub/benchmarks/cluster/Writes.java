@@ -10,9 +10,6 @@ import io.processhub.benchmarks.peers.PekkoDurableMember;
  */
 final class Writes {
 
-    /** On two processors, JIT compilation raises the rate steeply for about this long. */
-    private static final long WARM_UP_MILLIS = 40_000;
-
     private static final long MEASURED_MILLIS = 5_000;
 
     /** The number of passivated entities that one round calls. */
@@ -37,11 +34,13 @@ final class Writes {
         }
         int entities = Math.max(1, this.samples.children() / 10);
         this.cluster.first().ask("activate " + entities + " 64");
-        deposit(entities, WARM_UP_MILLIS);
+        this.samples.add("confirmed writes, 64 callers" + WarmUp.COLD, "/s", deposit(entities, MEASURED_MILLIS));
+        WarmUp.run(this.cluster, this.samples, "writes", () -> deposit(entities, MEASURED_MILLIS));
         this.samples.add("confirmed writes, 64 callers", "/s", deposit(entities, MEASURED_MILLIS));
-        // The first round creates the entities, and the second one warms up.
+        // The first round creates the entities.
         firstCalls(entities);
-        firstCalls(entities);
+        this.samples.add("first call to a passivated entity, p50" + WarmUp.COLD, "ms", firstCalls(entities) / 1e6);
+        WarmUp.run(this.cluster, this.samples, "first calls", () -> firstCalls(entities));
         this.samples.add("first call to a passivated entity, p50", "ms", firstCalls(entities) / 1e6);
     }
 

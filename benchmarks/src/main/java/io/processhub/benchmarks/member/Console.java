@@ -62,6 +62,7 @@ public final class Console {
         on("heap", (_) -> Heap.used());
         on("threads", (_) -> ManagementFactory.getThreadMXBean().getThreadCount());
         on("cpu", (_) -> Cpu.used());
+        on("compilation", (_) -> ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
         this.responses.println("ready " + Journal.now());
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {

@@ -79,6 +79,12 @@ public final class Report {
         add(FAILED, subject, 0, "", 1);
     }
 
+    /** Print a warning and add it to the end of the report. */
+    public synchronized void warn(String text) {
+        System.out.println("WARNING: " + text);
+        summarize(List.of("**Warning:** " + text));
+    }
+
     /** Record the machine's current load. */
     public void noteLoad() {
         this.loads.add(Machine.load());
