@@ -65,12 +65,19 @@ final class BenchCluster implements AutoCloseable {
 
     /** Start a member without adding it to {@link #members()}. */
     MemberProcess launch(String... more) throws IOException {
+        return launchWith(Subject.isCached(this.subject.name()) ? AotCaches.flags(this.settings, this.subject)
+                : List.of(), more);
+    }
+
+    /** Like {@link #launch}, with the given JVM flags instead of those for a cache. */
+    MemberProcess launchWith(List<String> flags, String... more) throws IOException {
         int number = this.launched.size();
         Files.createDirectories(this.settings.logs());
         List<String> arguments = new ArrayList<>(this.subject.arguments(this.name, this.port, number));
         arguments.addAll(List.of(more));
         List<String> jvm = new ArrayList<>(this.settings.jvm());
         jvm.addAll(this.subject.jvm());
+        jvm.addAll(flags);
         MemberProcess member = MemberProcess.launch(jvm, this.subject, arguments,
                 this.settings.logs().resolve(this.name + "-" + number + ".log"));
         this.launched.add(member);

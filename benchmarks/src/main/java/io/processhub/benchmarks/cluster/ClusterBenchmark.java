@@ -28,7 +28,7 @@ public final class ClusterBenchmark {
     public static final Map<String, String> DEFAULTS = Map.of("children", "10000", "strategies",
             "divergence,majority-quorum,hot-swap,handover,entities,pekko,pekko-jdbc,ignite", "only",
             String.join(",", Trial.PHASES).replace(",crash", ""), "heap", "512m", "gc", "Serial", "warmups", "15",
-            "repeats", "1", "per-call", "1000000", "warm-up-millis", WarmUp.DEFAULT_LIMIT);
+            "repeats", "1", "per-call", "1000000", "warm-up-millis", WarmUp.DEFAULT_LIMIT, "aot", "false");
 
     private ClusterBenchmark() {
     }
@@ -41,9 +41,11 @@ public final class ClusterBenchmark {
         Settings settings = new Settings(options.list("only"), memberFlags(options),
                 Path.of(options.text("out"), "logs"), options.number("warmups"), options.number("repeats"),
                 options.number("per-call"), options.number("warm-up-millis"));
+        List<String> strategies = AotCaches.areRequested(options)
+                ? Subject.withCachedVariants(options.list("strategies")) : options.list("strategies");
         for (int run = 0; run < options.number("runs"); run++) {
             for (int children : options.numbers("children")) {
-                List<List<String>> groups = withTheirCommits(options.list("strategies"));
+                List<List<String>> groups = withTheirCommits(strategies);
                 for (List<String> group : (run % 2 == 0) ? groups : groups.reversed()) {
                     List<String> names = new ArrayList<>(group);
                     Collections.rotate(names, run);
@@ -73,7 +75,7 @@ public final class ClusterBenchmark {
 
     private static List<List<String>> withTheirCommits(List<String> names) {
         return List.copyOf(names.stream()
-            .collect(Collectors.groupingBy((name) -> Subject.kind(name).replace("tls", "divergence"),
+            .collect(Collectors.groupingBy((name) -> name.split("@", 2)[0].replace("tls", "divergence"),
                     LinkedHashMap::new, Collectors.toList()))
             .values());
     }

@@ -94,20 +94,33 @@ public final class Comparison {
     public static void peers(Options options, Report report) throws IOException {
         ClusterBenchmark.measure(options, report);
         for (int children : options.numbers("children")) {
-            List<String> lines = new ArrayList<>(
-                    List.of("| Measurement | ProcessHub | Pekko | Ignite | Ratio to Pekko | Ratio to Ignite |",
-                            "|---|---:|---:|---:|---:|---:|"));
-            for (Row row : rows(report)) {
-                Figure ours = row.of(report, OURS, children);
-                Figure pekko = row.of(report, PEKKO, children);
-                // Ignite skips the join and the leave, which warm up the others for the
-                // kill.
-                Figure ignite = row.what().startsWith("kill") ? null : row.of(report, IGNITE, children);
-                lines.add(line(row.title(), cell(ours), cell(pekko), cell(ignite), ratio(ours, pekko, 1),
-                        ratio(ours, ignite, 1)));
+            summarizePeers(report, children, "", "");
+            if (report.figures().stream().anyMatch((figure) -> Subject.isCached(figure.subject()))) {
+                summarizePeers(report, children, Subject.CACHED, "");
+                summarizePeers(report, children, Subject.CACHED, Subject.CACHED);
             }
-            report.summarize(lines);
         }
+    }
+
+    private static void summarizePeers(Report report, int children, String ourSuffix, String peerSuffix) {
+        List<String> lines = new ArrayList<>();
+        lines.add(line("Measurement", "ProcessHub" + ourSuffix, "Pekko" + peerSuffix, "Ignite" + peerSuffix,
+                "Ratio to Pekko", "Ratio to Ignite"));
+        lines.add("|---|---:|---:|---:|---:|---:|");
+        for (Row row : rows(report)) {
+            Figure ours = row.of(report, suffixed(OURS, ourSuffix), children);
+            Figure pekko = row.of(report, suffixed(PEKKO, peerSuffix), children);
+            // Ignite skips the join and the leave, which warm up the others for the kill.
+            Figure ignite = row.what().startsWith("kill") ? null
+                    : row.of(report, suffixed(IGNITE, peerSuffix), children);
+            lines.add(line(row.title(), cell(ours), cell(pekko), cell(ignite), ratio(ours, pekko, 1),
+                    ratio(ours, ignite, 1)));
+        }
+        report.summarize(lines);
+    }
+
+    private static List<String> suffixed(List<String> names, String suffix) {
+        return names.stream().map((name) -> name + suffix).toList();
     }
 
     /** Compare the first and the last of the given numbers of children. */

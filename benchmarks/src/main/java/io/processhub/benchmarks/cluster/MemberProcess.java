@@ -47,6 +47,8 @@ final class MemberProcess {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         // The CPU time of a compiler thread can be read only while the thread exists.
         command.add("-XX:-UseDynamicNumberOfCompilerThreads");
+        // Standard output is reserved for responses.
+        command.addAll(List.of("-Xlog:disable", "-Xlog:all=warning:stderr", "-XX:+DisplayVMOutputToStderr"));
         command.addAll(jvm);
         command.addAll(List.of("-cp", subject.classPath(), subject.main().getName()));
         command.addAll(arguments);
@@ -111,6 +113,16 @@ final class MemberProcess {
     /** Wait for the process to exit. */
     void awaitEnd() {
         this.process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+    }
+
+    /** End a training run, and wait until its JVM has written the cache and exited. */
+    void finish() {
+        this.commands.close();
+        Thread.ofPlatform().daemon().start(() -> this.responses.lines().forEach(System.out::println));
+        int status = this.process.onExit().orTimeout(10, TimeUnit.MINUTES).join().exitValue();
+        if (status != 0) {
+            throw new IllegalStateException("The training run exited with status " + status);
+        }
     }
 
     /** Kill the process if it is still running, and wait for it to exit. */

@@ -33,10 +33,14 @@ public final class SideBySide {
      * The options and their defaults. With {@code library=@<commit>}, the deposits use
      * that commit.
      */
-    public static final Map<String, String> DEFAULTS = Map.of("runs", "3", "only",
-            String.join(",", ROWS).replace(",messages", ""), "warm-up-millis", WarmUp.DEFAULT_LIMIT, "millis", "2000", "callees",
-            "threadless,pekko,ignite", "before", "", "library", "", "idle-timeout", "30s", "heap", "512m", "gc",
-            "Serial");
+    public static final Map<String, String> DEFAULTS = Map.ofEntries(Map.entry("runs", "3"),
+            Map.entry("only", String.join(",", ROWS).replace(",messages", "")),
+            Map.entry("warm-up-millis", WarmUp.DEFAULT_LIMIT), Map.entry("millis", "2000"),
+            Map.entry("callees", "threadless,pekko,ignite"), Map.entry("before", ""), Map.entry("library", ""),
+            Map.entry("idle-timeout", "30s"), Map.entry("heap", "512m"), Map.entry("gc", "Serial"),
+            Map.entry("aot", "false"));
+
+    private static final List<String> KILLED = List.of("threadless", "ignite");
 
     private static final int CHILDREN = 1000;
 
@@ -69,6 +73,7 @@ public final class SideBySide {
     }
 
     private void measureRows(List<String> only) throws IOException {
+        List<String> killed = AotCaches.areRequested(this.options) ? Subject.withCachedVariants(KILLED) : KILLED;
         if (only.contains("messages") || !Collections.disjoint(only, SqlBenchmark.ROWS)) {
             part("sql", () -> SqlBenchmark.measure(this.settings, this.options, this.report));
         }
@@ -80,8 +85,7 @@ public final class SideBySide {
         }
         for (int run = 0; only.contains("kill") && run < this.options.number("runs"); run++) {
             int age = run % 3;
-            List<String> names = List.of("threadless", "ignite");
-            for (String name : (run % 2 == 0) ? names : names.reversed()) {
+            for (String name : (run % 2 == 0) ? killed : killed.reversed()) {
                 part("kill", () -> kill(name, age));
             }
         }
@@ -194,7 +198,7 @@ public final class SideBySide {
     }
 
     private void summarize() {
-        List<String> ours = List.of("state", "entities", "threadless");
+        List<String> ours = List.of("state", "entities", "threadless", "threadless" + Subject.CACHED);
         List<String> lines = new ArrayList<>(List
             .of("| Measurement | ProcessHub | Compared with | Its result | Ratio |", "|---|---:|---|---:|---:|"));
         List<Figure> figures = this.report.figures()
@@ -207,7 +211,8 @@ public final class SideBySide {
             for (Figure other : figures) {
                 if (one.what().equals(other.what()) && ours.contains(one.subject())
                         && !ours.contains(other.subject())) {
-                    lines.add(Comparison.line(one.what(), one.text(), other.subject(), other.text(),
+                    String cache = Subject.isCached(one.subject()) ? " (ProcessHub with an AOT cache)" : "";
+                    lines.add(Comparison.line(one.what() + cache, one.text(), other.subject(), other.text(),
                             Comparison.ratio(one, other, 1)));
                 }
             }

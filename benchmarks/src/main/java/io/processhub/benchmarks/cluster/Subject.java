@@ -29,6 +29,12 @@ import org.h2.tools.Server;
 record Subject(String name, Class<?> main, List<String> jvm, List<String> arguments, String child,
         List<String> phases) {
 
+    /** The suffix of a subject whose members use an AOT cache. */
+    static final String CACHED = "+aot";
+
+    /** The subjects that need PostgreSQL, for which no cache is trained. */
+    private static final List<String> DURABLE = List.of("entities", "state", "plain-state", "pekko-jdbc");
+
     private static final List<String> OF_PEKKO = List.of("start", "ask", "idle", "kill", "join", "crash", "freeze");
 
     /** Ignite moves no running singleton service to a joining member. */
@@ -53,10 +59,14 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
      * (children without a thread), {@code entities} (which call {@code save}),
      * {@code state} (entities with a {@code State}), {@code plain-state} (the same
      * without a proxy), {@code pekko}, {@code pekko-jdbc} or {@code ignite}. A suffix, as
-     * in {@code divergence@38d1d94}, selects the library of that commit.
+     * in {@code divergence@38d1d94}, selects the library of that commit. It may follow
+     * {@value #CACHED}.
      */
     static Subject named(String name) {
         String kind = kind(name);
+        if (isCached(name) && DURABLE.contains(kind)) {
+            throw new IllegalArgumentException("strategies: " + name + " (expected: no cache for " + DURABLE + ")");
+        }
         return switch (kind) {
             case "pekko" -> new Subject(name, PekkoMember.class, List.of(), List.of(), "idle", OF_PEKKO);
             case "ignite" -> new Subject(name, IgniteMember.class, IgniteMember.JVM, List.of(), "idle", OF_IGNITE);
@@ -86,9 +96,26 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
         };
     }
 
-    /** Return the name without its commit suffix. */
+    /** Return the name without its suffixes. */
     static String kind(String name) {
-        return name.split("@", 2)[0];
+        return name.split("@", 2)[0].replace(CACHED, "");
+    }
+
+    static boolean isCached(String name) {
+        return name.contains(CACHED);
+    }
+
+    /** Return the names, each followed by its variant with a cache if it has one. */
+    static List<String> withCachedVariants(List<String> names) {
+        return names.stream()
+            .flatMap((name) -> (isCached(name) || DURABLE.contains(kind(name))) ? Stream.of(name)
+                    : Stream.of(name, kind(name) + CACHED + name.substring(kind(name).length())))
+            .distinct()
+            .toList();
+    }
+
+    Subject withoutCache() {
+        return new Subject(this.name.replace(CACHED, ""), this.main, this.jvm, this.arguments, this.child, this.phases);
     }
 
     private static Subject hub(String name, String child, List<String> phases, String... arguments) {
@@ -142,6 +169,7 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
         };
         return Stream.of(withLibrary(ours).split(File.pathSeparator))
             .filter((entry) -> !new File(entry).getName().matches("(" + others + ").*\\.jar"))
+            .map(AotCaches::asJar)
             .collect(Collectors.joining(File.pathSeparator));
     }
 
