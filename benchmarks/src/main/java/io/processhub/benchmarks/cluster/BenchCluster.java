@@ -65,8 +65,8 @@ final class BenchCluster implements AutoCloseable {
 
     /** Start a member without adding it to {@link #members()}. */
     MemberProcess launch(String... more) throws IOException {
-        return launchWith(Subject.isCached(this.subject.name()) ? AotCaches.flags(this.settings, this.subject)
-                : List.of(), more);
+        return launchWith(
+                Subject.isCached(this.subject.name()) ? AotCaches.flags(this.settings, this.subject) : List.of(), more);
     }
 
     /** Like {@link #launch}, with the given JVM flags instead of those for a cache. */

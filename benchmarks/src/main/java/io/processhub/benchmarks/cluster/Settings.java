@@ -14,8 +14,8 @@ import java.util.List;
  * @param repeats how many times each cluster measures warm starts and stops, calls, and
  * later kills
  * @param perCall the maximum number of children that one call starts or stops
- * @param warmUpMillis the time after which a {@link WarmUp} ends although compilation
- * has not settled
+ * @param warmUpMillis the time after which a {@link WarmUp} ends although compilation has
+ * not settled
  */
 record Settings(List<String> only, List<String> jvm, Path logs, int warmups, int repeats, int perCall,
         int warmUpMillis) {

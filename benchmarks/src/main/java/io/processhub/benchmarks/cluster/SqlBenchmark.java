@@ -54,8 +54,8 @@ record SqlBenchmark(BenchCluster cluster, Postgres database, Options options, Re
     }
 
     /**
-     * Warm up all the workloads together, because a new one invalidates the
-     * compiled code that they share.
+     * Warm up all the workloads together, because a new one invalidates the compiled code
+     * that they share.
      */
     private void deposits(List<String> workloads) {
         List<String> rows = ROWS.stream()

@@ -36,8 +36,9 @@ final class WarmUp {
         samples.add("warm-up of " + what, "s", (System.nanoTime() - began) / 1e9);
         samples.add("warm-up of " + what + ": still compiling", "% of the time", 100 * share);
         if (share > SETTLED) {
-            samples.report().warn("The warm-up of " + what + " on " + samples.subject()
-                    + " ended before compilation had settled. Raise `warm-up-millis`.");
+            samples.report()
+                .warn("The warm-up of " + what + " on " + samples.subject()
+                        + " ended before compilation had settled. Raise `warm-up-millis`.");
         }
     }
 

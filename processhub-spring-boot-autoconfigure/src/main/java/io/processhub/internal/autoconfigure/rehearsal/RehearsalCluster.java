@@ -145,11 +145,12 @@ final class RehearsalCluster implements AutoCloseable {
         List<MemberId> members = hub.members().stream().filter(Member::isUp).map(Member::id).toList();
         Quorum quorum = hub.quorum();
         boolean allVote = quorum.required() == 0 || quorum.visible() >= members.size();
-        return members.size() == this.running.size() && quorum.held() && allVote && !hub.isLocked() && hub.children()
-            .stream()
-            .allMatch((child) -> child.active()
-                .filter((claim) -> claim.state() == Claim.State.RUNNING && members.contains(claim.member()))
-                .isPresent());
+        return members.size() == this.running.size() && quorum.held() && allVote && !hub.isLocked()
+                && hub.children()
+                    .stream()
+                    .allMatch((child) -> child.active()
+                        .filter((claim) -> claim.state() == Claim.State.RUNNING && members.contains(claim.member()))
+                        .isPresent());
     }
 
     @Override

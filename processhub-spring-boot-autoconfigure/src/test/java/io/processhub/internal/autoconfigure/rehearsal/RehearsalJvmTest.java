@@ -2,6 +2,7 @@ package io.processhub.internal.autoconfigure.rehearsal;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ class RehearsalJvmTest {
     @Test
     void staysOnLoopbackAndCallsNoAdditionalBean() throws Exception {
         try (ServerSocketChannel peer = ServerSocketChannel.open()) {
-            peer.bind(new InetSocketAddress("127.0.0.1", 0)).configureBlocking(false);
+            peer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).configureBlocking(false);
             String[] properties = { "processhub.distribution.strategy=custom",
                     "processhub.partition-tolerance.strategy=majority-quorum",
                     "processhub.cluster.join.members=127.0.0.1:" + peer.socket().getLocalPort() };
