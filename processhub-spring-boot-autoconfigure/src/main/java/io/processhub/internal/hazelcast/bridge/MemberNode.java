@@ -384,14 +384,6 @@ public final class MemberNode {
         });
     }
 
-    /**
-     * Return whether partitions are migrating or about to. Blocks for at most one query
-     * to the master, and compares no backups.
-     */
-    public boolean isRepartitioning() {
-        return !this.node.getPartitionService().isPartitionTableSafe();
-    }
-
     /** Return the nodes that hold a partition and its first backups, without blocking. */
     public Set<UUID> holdersOf(int partition, int backups) {
         return IntStream.rangeClosed(0, backups)

@@ -1,19 +1,22 @@
 package io.processhub.internal.hazelcast.delivery;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 import com.hazelcast.cluster.Address;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.internal.partition.IPartitionService;
-import com.hazelcast.internal.partition.InternalPartitionService;
 import com.hazelcast.internal.partition.MigrationInfo;
 import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import com.hazelcast.internal.partition.impl.PartitionDataSerializerHook;
 import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuilder;
 import com.hazelcast.internal.server.OperationPacketFilter;
+import com.hazelcast.map.IMap;
+import com.hazelcast.partition.PartitionService;
+import com.hazelcast.spi.impl.SpiDataSerializerHook;
 import com.hazelcast.test.Accessors;
 import com.hazelcast.test.PacketFiltersUtil;
 import io.processhub.hazelcast.HazelcastConfigs;
@@ -46,30 +49,46 @@ class PartitionWatchClusterTest {
     }
 
     @Test
-    void joinComparesNoBackupsAndListensOnlyWhilePartitionsMigrate() {
+    void endIsReportedAfterTheMigrationsAndOneSuccessfulComparisonOfTheBackups() {
         HazelcastInstance oldest = start();
-        oldest.getMap("data").set("key", "value");
+        IMap<Integer, String> map = oldest.getMap("data");
+        assertThat(map.get(0)).isNull();
         holdMigrations(oldest);
         HazelcastInstance joined = start();
-        PacketFiltersUtil.setCustomFilter(joined, this.operations);
-        PartitionWatch watch = new PartitionWatch(joined, this.reports);
+        PacketFiltersUtil.setCustomFilter(oldest, this.operations);
+        PartitionWatch watch = new PartitionWatch(oldest, this.reports);
 
         watch.nodesJoined();
-        await().until(() -> this.operations.queries.get() >= 3);
-        assertThat(this.reports.values).containsExactly(true);
-        int listenersWhileMigrating = listeners(oldest);
-        allowMigrations();
-        await().untilAsserted(() -> assertThat(this.reports.values).containsExactly(true, false));
+        await().during(Duration.ofMillis(300)).until(() -> this.reports.values.equals(List.of(true)));
         assertThat(this.operations.backupComparisons).hasValue(0);
-        assertThat(listenersWhileMigrating).isEqualTo(1);
-        await().until(() -> listeners(oldest) == 0);
+        allowMigrations();
+        awaitEnd();
 
-        // A hub that starts after the migrations receives no event.
+        // Complete backups are compared once.
         this.members.awaitSafe();
-        this.operations.queries.set(0);
+        PartitionService partitions = oldest.getPartitionService();
+        int owned = (int) partitions.getPartitions().stream().filter((one) -> one.getOwner().localMember()).count();
+        this.operations.backupComparisons.set(0);
         watch.nodesJoined();
-        await().untilAsserted(() -> assertThat(this.reports.values).containsExactly(true, false, true, false));
-        assertThat(this.operations.queries).hasValue(1);
+        awaitEnd();
+        assertThat(this.operations.backupComparisons).hasValueBetween(owned, 2 * owned - 1);
+
+        // A backup that has missed a write is repaired.
+        int key = IntStream.range(0, 1000)
+            .filter((i) -> partitions.getPartition(i).getOwner().localMember())
+            .findFirst()
+            .orElseThrow();
+        this.operations.dropsBackups = true;
+        map.set(key, "value");
+        assertThat(joined.getMap("data").getLocalMapStats().getBackupEntryCount()).isZero();
+        watch.nodesJoined();
+        awaitEnd();
+        assertThat(joined.getMap("data").getLocalMapStats().getBackupEntryCount()).isOne();
+    }
+
+    private void awaitEnd() {
+        await().untilAsserted(() -> assertThat(this.reports.values).containsExactly(true, false));
+        this.reports.values.clear();
     }
 
     /** Start a member that does not compare its backups periodically. */
@@ -89,14 +108,6 @@ class PartitionWatchClusterTest {
         });
     }
 
-    private static int listeners(HazelcastInstance member) {
-        return Accessors.getNode(member)
-            .getNodeEngine()
-            .getEventService()
-            .getRegistrations(IPartitionService.SERVICE_NAME, InternalPartitionService.MIGRATION_EVENT_TOPIC)
-            .size();
-    }
-
     private static final class Reports extends RecordingClusterListener {
 
         private final List<Boolean> values = new CopyOnWriteArrayList<>();
@@ -110,9 +121,9 @@ class PartitionWatchClusterTest {
 
     private static final class OperationCounter extends OperationPacketFilter {
 
-        private final AtomicInteger queries = new AtomicInteger();
-
         private final AtomicInteger backupComparisons = new AtomicInteger();
+
+        private volatile boolean dropsBackups;
 
         OperationCounter() {
             super(new DefaultSerializationServiceBuilder().build());
@@ -120,15 +131,12 @@ class PartitionWatchClusterTest {
 
         @Override
         protected Action filterOperation(Address to, int factory, int type) {
-            if (factory == PartitionDataSerializerHook.F_ID) {
-                if (type == PartitionDataSerializerHook.HAS_ONGOING_MIGRATION) {
-                    this.queries.incrementAndGet();
-                }
-                else if (type == PartitionDataSerializerHook.PARTITION_BACKUP_REPLICA_ANTI_ENTROPY) {
-                    this.backupComparisons.incrementAndGet();
-                }
+            if (factory == PartitionDataSerializerHook.F_ID
+                    && type == PartitionDataSerializerHook.PARTITION_BACKUP_REPLICA_ANTI_ENTROPY) {
+                this.backupComparisons.incrementAndGet();
             }
-            return Action.ALLOW;
+            boolean backup = factory == SpiDataSerializerHook.F_ID && type == SpiDataSerializerHook.BACKUP;
+            return (backup && this.dropsBackups) ? Action.DROP : Action.ALLOW;
         }
 
     }
