@@ -1,7 +1,9 @@
 package io.processhub.internal.monitor;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
+import io.processhub.internal.time.Time;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +21,38 @@ class DeadlineTest {
             deadline.renew();
             assertThat(Thread.interrupted()).isFalse();
             this.monitor.checkCalls();
+            deadline.renew();
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
+    void requestedInterruptIsWithdrawnOnceAndRepeatedLater() {
+        try (var deadline = this.monitor.interruptAfter(null, () -> false)) {
+            CompletableFuture.runAsync(deadline::interruptNow, Thread::startVirtualThread).join();
+            deadline.renew();
+            deadline.resume();
+            this.monitor.checkCalls();
+            assertThat(Thread.interrupted()).isFalse();
+
+            for (long i = 0; i <= ExecutionSettings.DEFAULT.blockedAfter().toSeconds(); i++) {
+                Time.advance(Duration.ofSeconds(1));
+                this.monitor.checkCalls();
+            }
+            deadline.renew();
+            assertThat(Thread.interrupted()).isTrue();
+            this.monitor.checkCalls();
+            assertThat(Thread.interrupted()).isFalse();
+            assertThat(deadline.isExceeded()).isFalse();
+        }
+    }
+
+    @Test
+    void interruptThatIsRequestedWhileATransactionBeginsRemains() {
+        try (var deadline = this.monitor.interruptAfter(null, () -> false)) {
+            deadline.pause();
+            CompletableFuture.runAsync(deadline::interruptNow, Thread::startVirtualThread).join();
+            deadline.resume();
             deadline.renew();
             assertThat(Thread.interrupted()).isTrue();
         }

@@ -294,6 +294,20 @@ class InterruptedCodeClusterTest {
     }
 
     @Test
+    void canceledMessageCanRunSqlAfterAJoin() {
+        AtomicBoolean waiting = new AtomicBoolean();
+        Handle to = sendNamed((a) -> {
+            waiting.set(true);
+            Outlasting.JOIN.awaitInterrupt();
+            a.jdbc().execute("select pg_sleep(0.05)");
+            a.insert(1);
+        });
+        await().untilTrue(waiting);
+        this.cluster.hub().cancelMessage(to.id(), "work", true);
+        await().untilAsserted(() -> assertThat(to.rows()).containsExactly(1L));
+    }
+
+    @Test
     void statementOfACanceledMessageIsCanceled() {
         String sql = "select pg_sleep(600) as message";
         String running = "select 1 from pg_stat_activity where state = 'active' and query = ?";
