@@ -1,7 +1,6 @@
 package io.processhub.internal.transaction;
 
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -27,15 +26,12 @@ import org.springframework.jdbc.datasource.ConnectionHandle;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.jdbc.datasource.SimpleConnectionHandle;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
-import org.springframework.util.function.ThrowingConsumer;
 
 /**
  * The hub's use of the connection of one of a child's Spring transactions. Used by that
@@ -178,22 +174,12 @@ final class TransactionConnection implements TransactionSynchronization {
         }
     }
 
-    private void joinAtFirstUse(ConnectionHolder holder) {
-        beforeUse(holder, Connection.class, (handle) -> {
-            if (!this.resolved) {
-                // Fetch the connection first, so that a failure arrives as it would
-                // without the hub.
-                handle.getConnection().getMetaData();
-                join();
-            }
-        });
-    }
-
     /**
      * Report the statements of a transaction that has just begun, on any database, to the
-     * thread's timeout. Never throws.
+     * thread's timeout. This replaces one of its resources, so call it before they are
+     * recorded. Never throws.
      */
-    static void reportStatements() {
+    static void reportStatements(TransactionExecution execution) {
         CodeTimeout timeout = ThreadContext.current().timeout();
         if (timeout == null || !timeout.isRenewable()) {
             return;
@@ -204,39 +190,25 @@ final class TransactionConnection implements TransactionSynchronization {
             if (jpa != null) {
                 jpa.beforeUse(CodeTimeout::beforeSql);
             }
-            boolean connected = jpa != null && jpa.isHibernate() && !jpa.isUnconnected();
-            for (Object resource : resources) {
-                if (resource instanceof ConnectionHolder holder) {
-                    // Any other handle could fetch a lazy connection too early.
-                    boolean fetched = connected || holder.getConnectionHandle() instanceof SimpleConnectionHandle;
-                    Class<?> type = fetched ? holder.getConnection().getClass() : Connection.class;
-                    beforeUse(holder, type, (_) -> CodeTimeout.beforeSql());
-                }
-            }
+            ObservedConnectionHolder.install(execution, resources);
         }
         catch (RuntimeException ex) {
             log.debug("Failed to observe the statements of a transaction.", ex);
         }
     }
 
-    /** An application may cast its connection to an interface of its driver or pool. */
-    private static Class<?>[] proxyInterfaces(Class<?> type) {
-        List<Class<?>> interfaces = new ArrayList<>();
-        interfaces.add(ConnectionProxy.class);
-        for (Class<?> own : ClassUtils.getAllInterfacesForClass(type, ConnectionProxy.class.getClassLoader())) {
-            if (Modifier.isPublic(own.getModifiers()) && !own.isAssignableFrom(ConnectionProxy.class)) {
-                interfaces.add(own);
-            }
-        }
-        return ClassUtils.toClassArray(interfaces);
-    }
-
-    private static void beforeUse(ConnectionHolder holder, Class<?> type, ThrowingConsumer<ConnectionHandle> action) {
+    private void joinAtFirstUse(ConnectionHolder holder) {
         ConnectionHandle handle = Objects.requireNonNull(holder.getConnectionHandle());
-        Object observed = Proxy.newProxyInstance(ConnectionProxy.class.getClassLoader(), proxyInterfaces(type),
-                (proxy, method, arguments) -> {
+        Object observed = Proxy.newProxyInstance(ConnectionProxy.class.getClassLoader(),
+                new Class<?>[] { ConnectionProxy.class }, (proxy, method, arguments) -> {
                     if (FIRST_USE.contains(method.getName())) {
-                        action.acceptWithException(handle);
+                        CodeTimeout.beforeSql();
+                        if (!this.resolved) {
+                            // Fetch the connection first, so that a failure arrives as it
+                            // would without the hub.
+                            handle.getConnection().getMetaData();
+                            join();
+                        }
                     }
                     return switch (method.getName()) {
                         case "equals" -> proxy == arguments[0];
@@ -245,8 +217,7 @@ final class TransactionConnection implements TransactionSynchronization {
                         default -> AopUtils.invokeJoinpointUsingReflection(handle.getConnection(), method, arguments);
                     };
                 });
-        // The manager keeps its own reference to the holder, so the holder cannot be
-        // replaced.
+        // The holder is already in use, so it cannot be replaced.
         Method setter = Objects
             .requireNonNull(ReflectionUtils.findMethod(ConnectionHolder.class, "setConnection", Connection.class));
         ReflectionUtils.makeAccessible(setter);

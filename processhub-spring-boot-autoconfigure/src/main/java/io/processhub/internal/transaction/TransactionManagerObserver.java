@@ -193,10 +193,10 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
             try {
-                join(transaction, failure);
                 if (failure == null && transaction.isNewTransaction()) {
-                    TransactionConnection.reportStatements();
+                    TransactionConnection.reportStatements(transaction);
                 }
+                join(transaction, failure);
             }
             finally {
                 Optional.ofNullable(ThreadContext.current().timeout()).ifPresent(CodeTimeout::resume);
