@@ -221,8 +221,7 @@ public final class ExecutionMonitor {
 
         private final BooleanSupplier stopping;
 
-        /** A requested interrupt is never withdrawn, because it is not repeated. */
-        private boolean renewable;
+        private boolean renewable = true;
 
         private long since = ExecutionMonitor.this.clock.nanos();
 
@@ -233,8 +232,14 @@ public final class ExecutionMonitor {
 
         private boolean exceeded;
 
-        /** Whether a requested interrupt waits for a transaction to begin or end. */
+        /** Whether an interrupt has ever been requested. */
+        private boolean canceled;
+
+        /** Whether a requested interrupt has yet to be delivered or repeated. */
         private boolean requested;
+
+        /** When a requested interrupt that was withdrawn is due again. */
+        private long repeatAt = Long.MIN_VALUE;
 
         private boolean interrupted;
 
@@ -243,7 +248,6 @@ public final class ExecutionMonitor {
         private Deadline(long timeout, BooleanSupplier stopping) {
             this.timeout = timeout;
             this.stopping = stopping;
-            this.renewable = timeout != Long.MAX_VALUE;
         }
 
         private synchronized void check() {
@@ -254,7 +258,13 @@ public final class ExecutionMonitor {
                 this.exceeded = true;
                 interrupt();
             }
-            else if (!this.closed && this.requested && this.endingSince == null && this.pausedAt == null) {
+            else if (!this.closed && this.requested && now >= this.repeatAt && this.endingSince == null
+                    && this.pausedAt == null) {
+                if (this.thread.equals(Thread.currentThread())) {
+                    // The request has waited for the method or a transaction, so the code
+                    // has outlasted nothing and should end promptly.
+                    this.renewable = false;
+                }
                 interrupt();
             }
         }
@@ -267,7 +277,7 @@ public final class ExecutionMonitor {
 
         /** Interrupt the code once, as soon as no transaction is beginning or ending. */
         public synchronized void interruptNow() {
-            this.renewable = false;
+            this.canceled = true;
             this.requested = true;
             check();
         }
@@ -299,11 +309,17 @@ public final class ExecutionMonitor {
         }
 
         private synchronized boolean withdrawInterrupt() {
-            if (!this.exceeded || !isRenewable() || !Thread.interrupted()) {
+            if (!this.interrupted || !isRenewable() || !Thread.interrupted()) {
                 return false;
             }
             this.renewable = false;
             this.since = ExecutionMonitor.this.clock.nanos();
+            if (this.canceled) {
+                // The code may have no timeout, and must still end if it blocks again.
+                this.requested = true;
+                this.repeatAt = this.since + ExecutionMonitor.this.settings.blockedAfter().toNanos();
+                ExecutionMonitor.this.deadlines.add(this);
+            }
             return true;
         }
 

@@ -18,7 +18,7 @@ public interface CodeTimeout {
     /**
      * Replace an interrupt that the code has outlasted with another whole timeout, so
      * that the code can store its result. This happens only once, so that a loop still
-     * ends. Called by the code's thread.
+     * ends. A requested interrupt is repeated later. Called by the code's thread.
      */
     default void renew() {
     }
