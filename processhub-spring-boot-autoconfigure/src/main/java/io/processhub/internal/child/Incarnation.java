@@ -642,7 +642,11 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         }
         if (entity && reason instanceof ExitReason.Completed && loaded != null) {
             guarded("the removal of its empty entry",
-                    () -> loaded.removeIfEmpty(this.host.types().stateType(type()) != null));
+                    () -> loaded.removeIfEmpty(this.host.types().stateType(type()) != null).join());
+        }
+        else if (ChildTraits.of(key()).startsOnDemand() && (this.offersState || this.executionState.mayBeFenced())) {
+            // The other members may have erased the entity before its row was opened.
+            this.acting.loader().removeEmptyRow();
         }
         if (instance != null && this.initialized != null && !instance.hasRun()
                 && instance.bean() instanceof ChildLifecycle lifecycle) {

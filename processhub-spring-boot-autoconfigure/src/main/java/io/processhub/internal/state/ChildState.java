@@ -3,6 +3,7 @@ package io.processhub.internal.state;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -484,11 +485,12 @@ public final class ChildState {
         this.checkpoints.retain(this.writer);
     }
 
-    /** Remove the entry of a passivated entity if it is empty. A failure is harmless. */
-    public void removeIfEmpty(boolean keepsKeys) {
+    /** Remove the entry of an ended entity if it is empty. The result never fails. */
+    public CompletableFuture<?> removeIfEmpty(boolean keepsKeys) {
         if (read((current) -> current.isEmpty() && !(keepsKeys && current.holdsKeys())) && !isPending()) {
-            this.store.delete(key(), this.claim.epoch()).handle((_, _) -> true).toCompletableFuture().join();
+            return this.store.delete(key(), this.claim.epoch()).handle((_, _) -> true).toCompletableFuture();
         }
+        return CompletableFuture.allOf();
     }
 
 }

@@ -14,6 +14,7 @@ import io.processhub.internal.store.Lineage;
 import io.processhub.internal.store.ReplicatedStateStore;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.store.StateRow;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ public final class StateLoader {
     private volatile boolean startedEmpty;
 
     private volatile @Nullable CompletionStage<HubStores.Opened> prefetched;
+
+    /** The last attempt to open the state, until the state has been loaded. */
+    private volatile @Nullable CompletionStage<HubStores.Opened> lastOpening;
 
     private volatile @Nullable ChildState loaded;
 
@@ -77,6 +81,7 @@ public final class StateLoader {
     public CompletionStage<?> prefetch() {
         CompletionStage<HubStores.Opened> opening = open();
         this.prefetched = opening;
+        this.lastOpening = opening;
         return opening;
     }
 
@@ -97,6 +102,7 @@ public final class StateLoader {
             try {
                 CompletionStage<HubStores.Opened> opening = Objects.requireNonNullElseGet(this.prefetched, this::open);
                 this.prefetched = null;
+                this.lastOpening = opening;
                 return opening.toCompletableFuture().get();
             }
             catch (ExecutionException ex) {
@@ -147,11 +153,32 @@ public final class StateLoader {
                 && entry.lineage().origin() >= this.newOrigin;
         reportLoss();
         this.loaded = state;
+        this.lastOpening = null;
         return state;
     }
 
     public @Nullable ChildState loaded() {
         return this.loaded;
+    }
+
+    /**
+     * Remove the row of an ended entity if it is empty, even if it is still being opened.
+     * Never blocks. After a failure, the row is left to the next search for empty rows.
+     */
+    public void removeEmptyRow() {
+        CompletionStage<HubStores.Opened> opening = this.lastOpening;
+        ChildState state = this.loaded;
+        if (state != null && !state.isInMap()) {
+            var _ = state.removeIfEmpty(true);
+        }
+        else if (opening != null) {
+            opening.thenAccept((opened) -> {
+                if (opened.store() instanceof StateRow row && opened.entry().epoch() == this.claim.epoch()
+                        && !opened.entry().hasContent()) {
+                    row.delete(this.claim.key(), this.claim.epoch());
+                }
+            });
+        }
     }
 
     private synchronized boolean takeStartedEmpty() {

@@ -2,6 +2,7 @@ package io.processhub.internal.transaction;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildKey;
@@ -27,6 +28,8 @@ public class StateBinding {
 
     private final Child child;
 
+    private final BooleanSupplier holdsClaim;
+
     /**
      * An instance of a child.
      *
@@ -37,7 +40,20 @@ public class StateBinding {
     }
 
     public StateBinding(Child child) {
+        this(child, () -> true);
+    }
+
+    public StateBinding(Child child, BooleanSupplier holdsClaim) {
         this.child = child;
+        this.holdsClaim = holdsClaim;
+    }
+
+    /**
+     * Return whether this is an entity without stored data that has lost its claim. May
+     * block while the lease is renewed.
+     */
+    final boolean isReplacedEntity() {
+        return ChildTraits.of(key()).startsOnDemand() && !this.holdsClaim.getAsBoolean();
     }
 
     public final Child child() {

@@ -425,7 +425,7 @@ public class UnitOfWork {
             adoption = stored.writeIn(shared, changes);
         }
         else if (shared != null && !changes.messages().isEmpty()
-                && !shared.write(TransactionalStore.Commit.of(changes.messages()))) {
+                && (isStaleSender() || !shared.write(TransactionalStore.Commit.of(changes.messages())))) {
             adoption = null;
         }
         if (adoption == null) {
@@ -562,7 +562,19 @@ public class UnitOfWork {
         }
     }
 
+    /**
+     * No row fences an entity without stored data, which may have been erased meanwhile.
+     * A delivery is fenced by the row of its message.
+     */
+    private boolean isStaleSender() {
+        return !(this.transaction.trigger() instanceof Trigger.Delivery) && this.child.isReplacedEntity();
+    }
+
     private void commitMessages(List<MessageChange> messages) {
+        if (isStaleSender()) {
+            throw new ChildStateException(this.child.key(),
+                    "the call's messages were not sent, because this instance has lost its claim or lease", null);
+        }
         TransactionalStore database = this.child.database();
         try {
             if (database != null && !database.commitMessages(messages)) {
