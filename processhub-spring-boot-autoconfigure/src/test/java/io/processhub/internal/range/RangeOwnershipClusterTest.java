@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
@@ -15,6 +16,7 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.CallOptions;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.ErasureSelector;
 import io.processhub.Hook;
 import io.processhub.HookRegistry;
 import io.processhub.Hub;
@@ -270,6 +272,48 @@ class RangeOwnershipClusterTest {
                 dependency.complete(true);
             }
             await().until(() -> keys.stream().allMatch((key) -> next.runs(key.value())));
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void deletionAndErasureWithdrawTheReactivationsOfAConversionAwayFromRanges() {
+        try (ClusterTestKit changing = TestApplications.kit(Notes.class)
+            .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc")
+            .start(1)) {
+            Map<ChildKey, String> ids = IntStream.range(0, 300)
+                .mapToObj((i) -> "queued" + i)
+                .collect(Collectors.toMap((id) -> EntityKeys.of("subscriber", id), (id) -> id));
+            Set<ChildKey> keys = ids.keySet();
+            ids.values().forEach((id) -> changing.hub().entity(Notes.SubscriberApi.class, id).append(1));
+            TestMember next = changing.join("processhub.distribution.strategy=bounded-load");
+            Hub.Registry records = next.bean(LocalHub.class).ownership().registry();
+            StateStore lists = next.bean(StateSettings.class).store().memory();
+            CompletableFuture<Boolean> dependency = new CompletableFuture<>();
+            keys.forEach((key) -> Notes.constructors.put(key.value(), () -> {
+                if (records.find(key).isPresent()) {
+                    ThrowingSupplier.of(dependency::get).get();
+                }
+            }));
+            List<ChildKey> deleted;
+            try {
+                changing.leave(changing.members().getFirst());
+                // The first reactivations block the queue of the others.
+                await().until(() -> keys.stream().filter((key) -> records.find(key).isPresent()).count() >= 4);
+                deleted = keys.stream().filter((key) -> records.find(key).isEmpty()).limit(2).toList();
+                deleted.forEach((key) -> Notes.constructors.remove(key.value()));
+                next.hub().deleteEntity(Notes.SubscriberApi.class, ids.get(deleted.getFirst())).join();
+                next.hub().erase(ErasureSelector.ofEntity("subscriber", ids.get(deleted.getLast()))).join();
+                await().until(() -> deleted.stream().noneMatch((key) -> next.runs(key.value())));
+            }
+            finally {
+                Notes.constructors.clear();
+                dependency.complete(true);
+            }
+            await().until(() -> keys.stream()
+                .allMatch((key) -> (deleted.contains(key) || next.runs(key.value()))
+                        && RememberedEntities.read(lists, EntityRanges.of(key)).isEmpty()));
+            assertThat(deleted).noneMatch((key) -> next.runs(key.value()));
         }
     }
 
