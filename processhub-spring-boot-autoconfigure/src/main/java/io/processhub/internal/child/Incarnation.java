@@ -801,7 +801,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             pending.thenAcceptAsync(
                     (recorded) -> call.reply(recorded ? result
                             : CallResult.Failed.of(ChildCallException.Reason.CHILD_STOPPED,
-                                    "the deletion was not confirmed, because the entity's range ended on this member")),
+                                    "the deletion was not confirmed, because the entity's range ended on this member or could not record it")),
                     pending.isDone() ? Runnable::run : Threads.virtual("processhub-confirm")::start);
         }
         else {

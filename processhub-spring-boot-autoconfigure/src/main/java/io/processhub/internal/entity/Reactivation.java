@@ -29,13 +29,11 @@ public final class Reactivation {
     /** Long enough for a takeover of the entity's range. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private static final BooleanSupplier ALWAYS = Boolean.TRUE::booleanValue;
-
     private final BackgroundWork background;
 
     private final ChildClient.Caller calls;
 
-    /** The latest condition of each request, unless one was unconditional. */
+    /** The latest condition of each request. */
     private final Map<ChildKey, BooleanSupplier> pending = new ConcurrentHashMap<>();
 
     public Reactivation(BackgroundWork background, ChildClient.Caller calls) {
@@ -60,19 +58,20 @@ public final class Reactivation {
         return call(entity, TIMEOUT, ACTIVATE_LATER, true);
     }
 
-    public void request(ChildKey entity) {
-        request(entity, ALWAYS);
+    /**
+     * Activate an entity of a converted range, unless it has been deleted when its turn
+     * comes. The result fails if that cannot be determined.
+     * @param listed reads the range's stored list, and may block
+     */
+    public CompletableFuture<Boolean> requestIfListed(ChildKey entity, BooleanSupplier listed) {
+        return this.background.submit(WorkKind.ACTIVATION, EntityKeys.type(entity),
+                () -> listed.getAsBoolean() ? call(entity, TIMEOUT, ACTIVATE)
+                        : CompletableFuture.completedFuture(false));
     }
 
     /** Activate an entity, if that is still wanted when its turn comes. */
     public void request(ChildKey entity, BooleanSupplier wanted) {
-        boolean[] first = { true };
-        this.pending.merge(entity, wanted, (earlier, later) -> {
-            first[0] = false;
-
-            return earlier.equals(ALWAYS) ? earlier : later;
-        });
-        if (first[0]) {
+        if (this.pending.put(entity, wanted) == null) {
             var _ = this.background.submit(WorkKind.ACTIVATION, EntityKeys.type(entity), () -> activate(entity));
         }
     }

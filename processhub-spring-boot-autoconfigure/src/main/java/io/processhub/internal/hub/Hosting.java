@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * calls and messages that arrive for them. On a member that only calls, it stays empty,
  * but passes lookups and messages on to the workers. Thread-safe.
  */
-final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.View {
+final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.View, Deletions {
 
     private final HubSetup setup;
 
@@ -101,8 +101,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                         this.setup.observer(), new ShutdownFlag()),
                 new ChildHost.Outputs(this.incoming::returnCalls, this.calls::merge, this.setup.listener(),
                         this.delivery::deliver, progress),
-                new ChildHost.Supervisor(this::onChildInput, this.member.lease(), Deletions.NONE,
-                        this.runningWork::track));
+                new ChildHost.Supervisor(this::onChildInput, this.member.lease(), this, this.runningWork::track));
     }
 
     private EntityRequests createEntityRequests(EntityStarts starts) {
@@ -132,6 +131,11 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
     @Override
     public CompletionStage<Boolean> activateLater(ChildKey entity) {
         return ranges().activateLater(entity);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> deleted(ChildKey entity) {
+        return ranges().unlist(entity);
     }
 
     @Override

@@ -234,7 +234,7 @@ final class PeriodicWork {
         return new RangeConversion(this.entityRequests.ranges().rules(), this.host.types()::worksUncalled,
                 this.host.checkpoints().store().memory(), () -> view.quorum().held() && view.knowsAllNodes(),
                 (keys) -> this.member.requests().stopUnchecked(keys, Ending.BY_HUB),
-                this.entityRequests.ranges()::reactivate);
+                this.entityRequests.reactivation());
     }
 
     private RangeResumer resumer() {

@@ -116,27 +116,32 @@ public final class LocalRanges {
         if (declined) {
             signal(new CoordinatorInput.ChildExited(key, claim.epoch(), claim.incarnation(),
                     new ExitReason.Completed()));
-            if (this.environment.threads().host().types().worksUncalled(start.spec().type())) {
-                reactivate(key);
+            // A new start is repeated by its caller, which may be deleting the entity.
+            if ((start.resumed() || rules().usesRanges().getAsBoolean())
+                    && this.environment.threads().host().types().worksUncalled(start.spec().type())) {
+                // The coordinator must not deliver a local call.
+                Threads.virtual("processhub-range").start(() -> {
+                    var _ = this.environment.reactivation().requestOnHolder(key);
+                });
             }
         }
         return declined;
     }
 
     /**
-     * Activate an entity that a conversion has stopped. Without ranges, there is no
-     * holder that could pace the activations, so they wait on this member.
+     * Remove a deleted entity with its own record from the list of its converted range,
+     * and report whether that has succeeded.
      */
-    public void reactivate(ChildKey entity) {
-        if (rules().usesRanges().getAsBoolean()) {
-            // The caller may be the coordinator, which must not deliver a local call.
-            Threads.virtual("processhub-range").start(() -> {
-                var _ = this.environment.reactivation().requestOnHolder(entity);
-            });
+    public CompletableFuture<Boolean> unlist(ChildKey entity) {
+        ChildHost host = this.environment.threads().host();
+        if (!EntityKeys.isEntity(entity) || !host.types().worksUncalled(EntityKeys.type(entity))
+                || !rules().mayRunAlone(entity)) {
+            return CompletableFuture.completedFuture(true);
         }
-        else {
-            this.environment.reactivation().request(entity);
-        }
+        return CompletableFuture
+            .runAsync(() -> RememberedEntities.remove(host.checkpoints().store().memory(), EntityRanges.of(entity),
+                    Set.of(entity)), Threads.virtual("processhub-range")::start)
+            .handle((_, failure) -> failure == null);
     }
 
     private void signal(CoordinatorInput input) {

@@ -8,14 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.internal.entity.Reactivation;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
@@ -43,14 +44,16 @@ public final class RangeConversion {
 
     private final Function<List<ChildKey>, CompletableFuture<?>> stops;
 
-    private final Consumer<ChildKey> wake;
+    private final Reactivation reactivation;
+
+    private final LogThrottle warnings = new LogThrottle(log);
 
     private CompletableFuture<?> batch = CompletableFuture.allOf();
 
     /** The children whose stop has been requested and has not ended. */
     private final Set<ChildKey> stopping = ConcurrentHashMap.newKeySet();
 
-    /** The ranges that have outlasted their stop, and may still write their lists. */
+    /** The stopped ranges whose lists may still change, or could not be accessed. */
     private final Map<ChildKey, ChildRecord> unreleased = new ConcurrentHashMap<>();
 
     private boolean usedRanges;
@@ -61,13 +64,13 @@ public final class RangeConversion {
      * others
      */
     public RangeConversion(RangeRules rules, Predicate<String> worksUncalled, StateStore store,
-            BooleanSupplier informed, Function<List<ChildKey>, CompletableFuture<?>> stops, Consumer<ChildKey> wake) {
+            BooleanSupplier informed, Function<List<ChildKey>, CompletableFuture<?>> stops, Reactivation reactivation) {
         this.rules = rules;
         this.worksUncalled = worksUncalled;
         this.store = store;
         this.informed = informed;
         this.stops = stops;
-        this.wake = wake;
+        this.reactivation = reactivation;
     }
 
     /** Convert the next batch, and return whether more work may remain. */
@@ -105,7 +108,7 @@ public final class RangeConversion {
     private void reactivate(ChildRecord stopped) {
         if (!EntityRanges.isRange(stopped.key())) {
             if (this.worksUncalled.test(stopped.spec().type())) {
-                this.wake.accept(stopped.key());
+                var _ = this.reactivation.requestOnHolder(stopped.key());
             }
         }
         else if (this.worksUncalled.test(EntityRanges.entityType(stopped.spec()))
@@ -114,14 +117,37 @@ public final class RangeConversion {
                 this.unreleased.put(stopped.key(), stopped);
                 return;
             }
-            try {
-                RememberedEntities.drain(this.store, stopped.key(), this.wake);
-            }
-            catch (RuntimeException ex) {
-                log.warn("Failed to read the active entities of range {}; they continue at their next call: {}",
-                        stopped.key(), FailureText.withRoot(ex));
-            }
+            var _ = CompletableFuture.completedFuture(stopped.key()).thenCompose(this::drain).exceptionally((ex) -> {
+                this.unreleased.put(stopped.key(), stopped);
+                if (this.informed.getAsBoolean()) {
+                    this.warnings.warn("", "Failed to reactivate the entities of range {}; will retry: {}",
+                            stopped.key(), FailureText.withRoot(ex));
+                }
+                return false;
+            });
         }
+    }
+
+    /**
+     * The entities stay on the list while they wait, so that a deletion on any member can
+     * withdraw their activations.
+     */
+    private CompletableFuture<Boolean> drain(ChildKey range) {
+        List<ChildKey> entities = RememberedEntities.read(this.store, range);
+        CompletableFuture<?>[] activations = entities.stream()
+            .map((entity) -> this.reactivation.requestIfListed(entity, () -> isWaiting(entity)))
+            .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(activations).thenApply((_) -> {
+            if (!entities.isEmpty() && this.rules.isReleased(range)) {
+                RememberedEntities.remove(this.store, range, Set.copyOf(entities));
+            }
+            return true;
+        });
+    }
+
+    /** An entity with a record has been called, possibly for its deletion. */
+    private boolean isWaiting(ChildKey entity) {
+        return !RememberedEntities.omits(this.store, entity) && this.rules.view().find(entity).isEmpty();
     }
 
 }

@@ -118,9 +118,7 @@ final class RememberedEntities {
                         Stream.concat(earlier.stream(), inherit(decode(entry.bytes())).stream()).distinct().toList());
             }
             Map<ChildKey, CompletableFuture<Boolean>> omitted = Map.copyOf(this.removed);
-            byte[] list = ValueJson.PLAIN
-                .write(this.keys.stream().map(ChildKey::value).toArray(String[]::new), String[].class)
-                .getBytes(StandardCharsets.UTF_8);
+            byte[] list = encode(this.keys.stream());
             if (!this.store.save(this.claim, ++this.version, list)
                 .toCompletableFuture()
                 .join()
@@ -166,20 +164,27 @@ final class RememberedEntities {
     }
 
     /**
-     * Pass on the entities of a converted range, and empty its list. After a conversion
-     * back, the list would revive entities that have been deleted since. This method
-     * blocks.
+     * Remove entities from the list of a range that has no holder. This method blocks.
      */
-    static void drain(StateStore store, ChildKey range, Consumer<ChildKey> action) {
+    static void remove(StateStore store, ChildKey range, Set<ChildKey> entities) {
         StoredState entry = peek(store, range);
-        if (entry != null) {
-            decode(entry.bytes()).forEach(action);
-            store
-                .save(new StateClaim(range, entry.startId(), entry.epoch()), entry.version() + 1,
-                        "[]".getBytes(StandardCharsets.UTF_8))
+        while (entry != null && !Collections.disjoint(entities, decode(entry.bytes()))) {
+            byte[] rest = encode(decode(entry.bytes()).stream().filter((entity) -> !entities.contains(entity)));
+            store.save(new StateClaim(range, entry.startId(), entry.epoch()), entry.version() + 1, rest)
                 .toCompletableFuture()
                 .join();
+            // The response does not show which of two writers of a version has won.
+            StoredState after = peek(store, range);
+            if (after != null && !after.isNewerThan(entry)) {
+                throw new IllegalStateException("The state map has not stored the list of range " + range);
+            }
+            entry = after;
         }
+    }
+
+    private static byte[] encode(Stream<ChildKey> entities) {
+        return ValueJson.PLAIN.write(entities.map(ChildKey::value).toArray(String[]::new), String[].class)
+            .getBytes(StandardCharsets.UTF_8);
     }
 
     private static List<ChildKey> decode(byte @Nullable [] list) {

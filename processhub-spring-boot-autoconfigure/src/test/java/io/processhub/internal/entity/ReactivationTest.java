@@ -17,7 +17,7 @@ import static org.awaitility.Awaitility.await;
 class ReactivationTest {
 
     @Test
-    void anUnconditionalRequestIsNotLostBehindAnObsoleteOne() {
+    void aRequestIsNotLostBehindAnObsoleteOne() {
         CompletableFuture<@Nullable Object> response = new CompletableFuture<>();
         Set<ChildKey> called = ConcurrentHashMap.newKeySet();
         Reactivation reactivation = new Reactivation(new BackgroundWork(() -> false), (key, _, _, _) -> {
@@ -25,14 +25,13 @@ class ReactivationTest {
             return response;
         });
         // These fill the queue until the response arrives.
-        IntStream.range(0, 1000).forEach((i) -> reactivation.request(EntityKeys.of("wallet", "w" + i)));
+        IntStream.range(0, 1000).forEach((i) -> reactivation.request(EntityKeys.of("wallet", "w" + i), () -> true));
         ChildKey obsolete = EntityKeys.of("wallet", "bob");
         ChildKey wanted = EntityKeys.of("wallet", "ann");
 
         reactivation.request(obsolete, () -> false);
         reactivation.request(wanted, () -> false);
-        reactivation.request(wanted);
-        reactivation.request(wanted, () -> false);
+        reactivation.request(wanted, () -> true);
         response.complete(null);
 
         await().until(() -> called.contains(wanted));
@@ -47,15 +46,15 @@ class ReactivationTest {
             called.add(key);
             return response;
         });
-        IntStream.range(0, 1000).forEach((i) -> reactivation.request(EntityKeys.of("wallet", "w" + i)));
+        IntStream.range(0, 1000).forEach((i) -> reactivation.request(EntityKeys.of("wallet", "w" + i), () -> true));
         ChildKey deleted = EntityKeys.of("wallet", "bob");
         ChildKey recreated = EntityKeys.of("wallet", "ann");
 
-        reactivation.request(deleted);
-        reactivation.request(recreated);
+        reactivation.request(deleted, () -> true);
+        reactivation.request(recreated, () -> true);
         reactivation.cancel(deleted);
         reactivation.cancel(recreated);
-        reactivation.request(recreated);
+        reactivation.request(recreated, () -> true);
         response.complete(null);
 
         await().until(() -> called.contains(recreated));
@@ -70,7 +69,7 @@ class ReactivationTest {
             called.add(key);
             return response;
         });
-        IntStream.range(0, 1000).forEach((i) -> reactivation.request(EntityKeys.of("wallet", "w" + i)));
+        IntStream.range(0, 1000).forEach((i) -> reactivation.request(EntityKeys.of("wallet", "w" + i), () -> true));
 
         ChildKey duplicate = EntityKeys.of("wallet", "ann");
         CompletableFuture<Boolean> request = reactivation.requestOnHolder(duplicate);

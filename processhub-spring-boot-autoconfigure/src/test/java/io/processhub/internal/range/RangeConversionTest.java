@@ -34,8 +34,7 @@ class RangeConversionTest {
                 (keys) -> {
                     stopped.addAll(keys);
                     return new CompletableFuture<>();
-                }, (_) -> {
-                });
+                }, null);
         List<ChildKey> ranges = EntityRanges.allOf("note").subList(0, 2);
         for (ChildKey range : ranges) {
             view.apply(new ChildRecord(EntityRanges.spec("note", range), 1, 1, List.of(), 1, 0));
@@ -65,8 +64,7 @@ class RangeConversionTest {
         RangeConversion conversion = new RangeConversion(
                 new RangeRules(self.id(), view, () -> List.of(self), () -> false), (_) -> true, store, () -> true,
                 (_) -> CompletableFuture.completedFuture(view.apply(new ChildRecord(spec, 1, 2, claims, 1, 5))),
-                (_) -> {
-                });
+                null);
 
         await().until(() -> !conversion.convert());
         assertThat(read).isEmpty();
