@@ -47,14 +47,20 @@ public final class Erasure {
     private final @Nullable MessageEraser messages;
 
     public Erasure(ErasureSelector selector, ErasureHost host, EntityMaintenance maintenance) {
+        this(selector, host, maintenance, storeOf(maintenance.settings().store().database()));
+    }
+
+    Erasure(ErasureSelector selector, ErasureHost host, EntityMaintenance maintenance, @Nullable ErasureStore store) {
         ErasureScope scope = new ErasureScope(selector);
         this.selector = selector;
         this.host = host;
         this.stores = maintenance.settings().store();
-        TransactionalStore database = this.stores.database();
-        ErasureStore store = (database != null) ? database.erasure() : null;
         this.entities = new EntityEraser(scope, store, host, maintenance);
         this.messages = (store != null) ? new MessageEraser(scope, store, host) : null;
+    }
+
+    private static @Nullable ErasureStore storeOf(@Nullable TransactionalStore database) {
+        return (database != null) ? database.erasure() : null;
     }
 
     /**
@@ -131,7 +137,7 @@ public final class Erasure {
      * Look for running work before looking for its results. If neither exists, only a new
      * call or message can store selected data.
      */
-    private Pass runPass(ErasureRequests.Exchange workers, Duration wait) {
+    Pass runPass(ErasureRequests.Exchange workers, Duration wait) {
         Pass pass = new Pass();
         try {
             awaitWork(workers, wait, pass);

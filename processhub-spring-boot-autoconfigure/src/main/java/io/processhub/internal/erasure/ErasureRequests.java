@@ -88,7 +88,7 @@ public final class ErasureRequests {
 
         private boolean closed;
 
-        private Exchange(ErasureSelector selector) {
+        Exchange(ErasureSelector selector) {
             this.selector = selector;
         }
 

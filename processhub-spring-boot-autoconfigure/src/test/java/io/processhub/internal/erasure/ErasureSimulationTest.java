@@ -1,0 +1,335 @@
+package io.processhub.internal.erasure;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+import io.processhub.ErasureSelector;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.internal.entity.EntityMaintenance;
+import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.message.ErasureHolds;
+import io.processhub.internal.message.SteppedTurn;
+import io.processhub.internal.protocol.ErasureMessage;
+import io.processhub.internal.protocol.ErasureMessage.ErasureRequest;
+import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.state.HandoverSettings;
+import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.store.ErasureStore;
+import io.processhub.internal.store.ErasureStore.MessageRow;
+import io.processhub.internal.store.ErasureStore.Section;
+import io.processhub.internal.store.StoredGroup;
+import io.processhub.internal.store.StoredMessage;
+import io.processhub.support.MemoryStateStore;
+import io.processhub.support.TestChildTypes;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Erases a group while its messages keep sending their successors, and while workers
+ * crash, freeze and join. The passes, requests and holds are real. The table and the
+ * receivers are simulated, and advance before each statement and each round of requests.
+ */
+class ErasureSimulationTest {
+
+    private static final ErasureSelector ERASED = ErasureSelector.ofGroup("erased");
+
+    private static final EntityMaintenance NO_ENTITIES = new EntityMaintenance(
+            new StateSettings(new MemoryStateStore(), new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT),
+            new TestChildTypes());
+
+    @Test
+    void erasureIsCompleteAndFinalDespiteFaults() {
+        for (long seed = 0; seed < 100; seed++) {
+            Run run = new Run(seed);
+            for (int i = 0; i < 3; i++) {
+                run.join();
+                run.send("erased");
+                run.send("other");
+            }
+            run.erase();
+            assertThat(run.rows).as("the other group, seed %d", seed).hasSize(3);
+        }
+    }
+
+    @Test
+    void deadLetterOfAWorkerThatJoinsDuringTheSearchIsErased() {
+        Run run = new Run(0);
+        run.faults = 0;
+        run.send("erased");
+        run.afterSection = () -> {
+            if (run.workers.isEmpty()) {
+                Run.Worker joined = run.join();
+                joined.step();
+                joined.step();
+                joined.commit(false);
+            }
+        };
+        run.erase();
+    }
+
+    /** Implement only those methods that the erasure of a group calls. */
+    private static <T> T simulate(Class<T> type, InvocationHandler methods) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, methods));
+    }
+
+    private record Row(StoredMessage message, Section section) {
+
+        boolean isSelected() {
+            return "erased".equals(StoredGroup.in(this.message.context()));
+        }
+
+        MessageRow listed() {
+            return new MessageRow(this.section, 0, 0, this.message.slot(), this.message.id(), this.message.sender(),
+                    this.message.call().receiver(), null, this.message.context());
+        }
+
+    }
+
+    private static final class Run {
+
+        private final Map<String, Row> rows = new TreeMap<>();
+
+        private final List<Worker> workers = new ArrayList<>();
+
+        private final long seed;
+
+        private final Random random;
+
+        private final ErasureHost host = simulate(ErasureHost.class, (_, method, _) -> switch (method.getName()) {
+            case "requireChanges" -> awaitWorkers();
+            case "workers" -> this.workers.stream().map((worker) -> worker.member).toList();
+            case "node" -> "eraser";
+            case "supportsErasure", "announceWithdrawals" -> true;
+            default -> throw new AssertionError(method);
+        });
+
+        @SuppressWarnings("unchecked")
+        private final ErasureStore store = simulate(ErasureStore.class, (_, method, args) -> switch (method.getName()) {
+            case "searchMessages" -> search((Consumer<List<MessageRow>>) args[1]);
+            case "withdraw" -> change((List<MessageRow>) args[0], this::withdraw);
+            case "deleteMessages" -> change((List<MessageRow>) args[0], this::delete);
+            case "removeCompensations" -> List.of();
+            default -> throw new AssertionError(method);
+        });
+
+        private final ErasureRequests requests = new ErasureRequests(
+                simulate(Cluster.class, (_, _, args) -> receive((String) args[0], (ErasureRequest) args[1])),
+                this.host);
+
+        private Runnable afterSection = this::advance;
+
+        private int faults = 6;
+
+        private int numbers;
+
+        private boolean completed;
+
+        Run(long seed) {
+            this.seed = seed;
+            this.random = new Random(seed);
+        }
+
+        void erase() {
+            try {
+                // Each attempt but the last is abandoned, as by a crash of its member.
+                for (int passes = 1; !this.completed; passes *= 2) {
+                    assertThat(passes).as("passes, seed %d", this.seed).isLessThan(1000);
+                    advance();
+                    attempt(passes);
+                }
+                for (int i = 0; i < 5; i++) {
+                    assertThat(this.rows.values()).as("seed %d", this.seed).noneMatch(Row::isSelected);
+                    this.workers.forEach(Worker::step);
+                }
+            }
+            finally {
+                this.workers.forEach(Worker::endTurn);
+            }
+        }
+
+        private void attempt(int passes) {
+            Erasure erasure = new Erasure(ERASED, this.host, NO_ENTITIES, this.store);
+            try (ErasureRequests.Exchange exchange = this.requests.new Exchange(ERASED)) {
+                for (int i = 0; i < passes && !this.completed; i++) {
+                    this.completed = erasure.runPass(exchange, Duration.ZERO).isClean();
+                }
+            }
+        }
+
+        Worker join() {
+            this.workers.add(new Worker("worker" + this.numbers++));
+            return this.workers.getLast();
+        }
+
+        void send(String group) {
+            String id = "message" + this.numbers++;
+            StoredMessage message = new StoredMessage(id, id, "sender",
+                    new StoredMessage.Invocation("receiver", "work()", "[]"), null,
+                    "{\"" + StoredGroup.ENTRY + "\":\"" + group + "\"}", 1, 0, StoredMessage.Status.PENDING, 0, null);
+            this.rows.put(id, new Row(message, Section.PENDING));
+        }
+
+        private void advance() {
+            for (int i = this.random.nextInt(8); i > 0 && !this.workers.isEmpty(); i--) {
+                Worker worker = this.workers.get(this.random.nextInt(this.workers.size()));
+                if (this.faults > 0 && this.random.nextInt(8) == 0) {
+                    this.faults--;
+                    switch (this.random.nextInt(3)) {
+                        case 0 -> join();
+                        case 1 -> worker.frozen = true;
+                        default -> remove(worker);
+                    }
+                }
+                else if (!worker.frozen) {
+                    worker.step();
+                }
+            }
+        }
+
+        /** An erasure cannot notice a worker that joins and leaves within one pass. */
+        private void remove(Worker worker) {
+            if (worker.held) {
+                worker.endTurn();
+                this.workers.remove(worker);
+            }
+        }
+
+        /** A request waits until a frozen worker continues or is evicted. */
+        private boolean awaitWorkers() {
+            advance();
+            for (Worker worker : List.copyOf(this.workers)) {
+                if (worker.frozen && this.random.nextBoolean()) {
+                    remove(worker);
+                }
+                worker.frozen = false;
+            }
+            return true;
+        }
+
+        private boolean receive(String node, ErasureRequest request) {
+            Worker worker = this.workers.stream()
+                .filter((other) -> other.member.node().equals(node))
+                .findFirst()
+                .orElseThrow();
+            worker.held = request.step() == ErasureMessage.Step.HOLD;
+            if (worker.held) {
+                this.requests.receive(new ErasureMessage.ErasureResponse(request.request(),
+                        SteppedTurn.hold(worker.holds, request.erasure(), new ErasureScope(request.selector())), null,
+                        null));
+            }
+            else {
+                worker.holds.release(request.erasure());
+            }
+            return true;
+        }
+
+        /** Read one section at a time, as the search of a large table does. */
+        private boolean search(Consumer<List<MessageRow>> action) {
+            advance();
+            for (Section section : List.of(Section.DEAD, Section.PENDING, Section.DISCARDED)) {
+                action.accept(
+                        this.rows.values().stream().filter((row) -> row.section() == section).map(Row::listed).toList());
+                this.afterSection.run();
+            }
+            return true;
+        }
+
+        private List<MessageRow> change(List<MessageRow> read, Consumer<String> action) {
+            advance();
+            List<MessageRow> unchanged = this.rows.values().stream().map(Row::listed).filter(read::contains).toList();
+            unchanged.forEach((row) -> action.accept(row.id()));
+            return unchanged;
+        }
+
+        private void withdraw(String id) {
+            this.rows.computeIfPresent(id, (_, row) -> new Row(row.message(), Section.DISCARDED));
+        }
+
+        private void delete(String id) {
+            assertThat(this.workers).as("running a deleted message, seed %d", this.seed)
+                .noneMatch((worker) -> worker.held && worker.running && worker.read.message().id().equals(id));
+            this.rows.remove(id);
+        }
+
+        private final class Worker {
+
+            private final ErasureHolds holds = new ErasureHolds();
+
+            private final Member member;
+
+            private @Nullable SteppedTurn turn;
+
+            private @Nullable Row read;
+
+            private boolean running;
+
+            private boolean frozen;
+
+            private boolean held;
+
+            Worker(String name) {
+                this.member = new Member(new MemberId(name), name, name);
+            }
+
+            /** Read a message, begin it, or commit it. */
+            void step() {
+                if (this.turn == null) {
+                    List<Row> due = Run.this.rows.values()
+                        .stream()
+                        .filter((row) -> row.section() == Section.PENDING)
+                        .toList();
+                    if (!due.isEmpty()) {
+                        this.read = due.get(Run.this.random.nextInt(due.size()));
+                        this.turn = new SteppedTurn(this.holds, this.read.message().receiver());
+                    }
+                }
+                else if (this.running) {
+                    commit(Run.this.random.nextInt(4) > 0);
+                }
+                else if (this.turn.tryBegin(this.read.message())) {
+                    this.running = true;
+                }
+                else {
+                    endTurn();
+                }
+            }
+
+            void commit(boolean succeeded) {
+                assertThat(Run.this.completed && this.read.isSelected())
+                    .as("running after the erasure, seed %d", Run.this.seed)
+                    .isFalse();
+                StoredMessage message = this.read.message();
+                Row row = Run.this.rows.get(message.id());
+                if (row != null && row.section() != Section.DEAD && succeeded) {
+                    Run.this.rows.remove(message.id());
+                    send(StoredGroup.in(message.context()));
+                }
+                else if (row != null && row.section() == Section.PENDING) {
+                    Run.this.rows.put(message.id(), new Row(message, Section.DEAD));
+                }
+                endTurn();
+            }
+
+            void endTurn() {
+                if (this.turn != null) {
+                    this.turn.end();
+                }
+                this.turn = null;
+                this.running = false;
+            }
+
+        }
+
+    }
+
+}
