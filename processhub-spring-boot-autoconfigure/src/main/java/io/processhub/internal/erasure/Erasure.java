@@ -8,6 +8,7 @@ import io.processhub.ErasureResult;
 import io.processhub.ErasureSelector;
 import io.processhub.HubNotRunningException;
 import io.processhub.Member;
+import io.processhub.MemberId;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.logging.FailureText;
@@ -140,6 +141,7 @@ public final class Erasure {
     Pass runPass(ErasureRequests.Exchange workers, Duration wait) {
         Pass pass = new Pass();
         try {
+            Set<MemberId> held = workerIds();
             awaitWork(workers, wait, pass);
             boolean anyActive = !this.entities.listActive().isEmpty();
             if (this.messages != null) {
@@ -150,6 +152,10 @@ public final class Erasure {
                 this.entities.deleteByCalls(this.entities.listActive(), pass);
             }
             this.entities.eraseStored(pass);
+            if (pass.isClean() && !held.equals(workerIds())) {
+                // A worker without a hold may have moved a message behind the search.
+                pass.failed(new ProcessHubException("A member has joined or left during the search"));
+            }
             // Pauses come last, so that a crash releases no selected message.
             if (this.messages != null && pass.isClean()) {
                 this.messages.erasePauses(pass);
@@ -162,6 +168,10 @@ public final class Erasure {
             pass.failed(ex);
         }
         return pass;
+    }
+
+    private Set<MemberId> workerIds() {
+        return Set.copyOf(this.host.workers().stream().map(Member::id).toList());
     }
 
     private void awaitWork(ErasureRequests.Exchange workers, Duration wait, Pass pass) {
