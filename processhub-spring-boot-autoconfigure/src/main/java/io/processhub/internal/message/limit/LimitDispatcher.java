@@ -79,14 +79,13 @@ final class LimitDispatcher {
 
     private volatile boolean closed;
 
-    private record OpenTurn(long number, ChildKey receiver, MemberId member, long deadline) {
+    private record OpenTurn(ChildKey receiver, MemberId member, long deadline) {
 
         /**
          * Reports travel in batches, so a slow network lengthens the gaps between them.
          */
         OpenTurn confirmed(Duration timeout) {
-            return new OpenTurn(this.number, this.receiver, this.member,
-                    Time.after(Collections.max(List.of(SILENCE, timeout))));
+            return new OpenTurn(this.receiver, this.member, Time.after(Collections.max(List.of(SILENCE, timeout))));
         }
 
     }
@@ -288,7 +287,7 @@ final class LimitDispatcher {
                 return;
             }
             Duration timeout = this.timeouts.offered(holder, number, Time.nanos());
-            this.turns.put(number, new OpenTurn(number, offer.receiver(), holder, Time.after(timeout)));
+            this.turns.put(number, new OpenTurn(offer.receiver(), holder, Time.after(timeout)));
         }
         this.members.cluster()
             .send(node,
