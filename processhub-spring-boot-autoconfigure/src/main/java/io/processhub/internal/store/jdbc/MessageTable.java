@@ -59,7 +59,11 @@ final class MessageTable {
             "context", "sent_at", "due_at", "status", "attempts", "last_error", "hub_id", "queue", "ready_at", "inbox",
             "poll_at", "retry_inbox", "retry_at", "poll_queue");
 
-    /** How many failed messages of each status are searched without their index. */
+    /**
+     * How many failed messages of each status are searched without their index. Every
+     * deletion searches within its commit, so an unlimited search would make all of them
+     * time out once the hub has enough dead letters.
+     */
     static final int MAX_UNINDEXED = 1000;
 
     private static final Duration FORMAT_CHECK = Duration.ofSeconds(30);
