@@ -109,7 +109,8 @@ final class Changes {
 
     private void join(String what) throws IOException {
         int children = this.samples.children();
-        long launched = MemberProcess.now();
+        this.cluster.awaitIdle();
+long launched = MemberProcess.now();
         MemberProcess newcomer = this.cluster.launch();
         this.cluster.members().add(newcomer);
         newcomer.awaitReady();
@@ -160,7 +161,8 @@ final class Changes {
     }
 
     private void leave(MemberProcess leaver) {
-        String[] times = leaver.ask("leave").split(" ");
+        this.cluster.awaitIdle();
+String[] times = leaver.ask("leave").split(" ");
         long began = Long.parseLong(times[0]);
         Summary summary = this.cluster.awaitSettled(this.samples.children());
         lastMoved("graceful leave of the fourth: last child moved", summary, began);
