@@ -35,11 +35,15 @@ public final class DeliveryRules {
      * were sent before it was due. The result ends where an unread message could belong.
      */
     public static List<StoredMessage> order(List<StoredMessage> page, int limit) {
-        Deque<StoredMessage> prompt = new ArrayDeque<>();
+        List<StoredMessage> sorted = new ArrayList<>(page);
+sorted.sort(Comparator.comparingLong(StoredMessage::dueAt));
+if (sorted.isEmpty() || sorted.getFirst().dueAt() > 0 || sorted.getFirst().dueAt() == sorted.getLast().dueAt()) {
+// Messages of one kind need no merging.
+return sorted.subList(0, Math.min(limit, sorted.size()));
+}
+Deque<StoredMessage> prompt = new ArrayDeque<>();
         Deque<StoredMessage> delayed = new ArrayDeque<>();
-        page.stream()
-            .sorted(Comparator.comparingLong(StoredMessage::dueAt))
-            .forEach((message) -> ((message.dueAt() == 0) ? prompt : delayed).add(message));
+        sorted.forEach((message) -> ((message.dueAt() == 0) ? prompt : delayed).add(message));
         // An unread message without a delay may precede the rows from this one on.
         int unread = (prompt.size() < limit) ? page.size() : page.indexOf(prompt.getLast());
         List<StoredMessage> ordered = new ArrayList<>();
@@ -60,7 +64,10 @@ public final class DeliveryRules {
      * because the page is full of delayed messages that were stored late.
      */
     static List<String> sendersInDoubt(List<StoredMessage> page, List<StoredMessage> ordered, int limit) {
-        LongSummaryStatistics delayed = page.stream()
+        if (page.size() <= limit) {
+return List.of();
+}
+LongSummaryStatistics delayed = page.stream()
             .mapToLong(StoredMessage::dueAt)
             .filter((dueAt) -> dueAt != 0)
             .summaryStatistics();

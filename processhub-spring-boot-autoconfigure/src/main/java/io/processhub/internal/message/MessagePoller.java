@@ -162,9 +162,9 @@ public final class MessagePoller implements DueWork.Source {
         this.attempts.logRepeatedFailures();
         this.limits.startDispatchers();
         resume(store, now);
-        int turns = this.queue.takeTurnCount();
+        int finished = this.queue.takeFinishedCount();
         if (!this.head.equals(Due.START)) {
-            advanceSweep(store, now, turns);
+            advanceSweep(store, now, finished);
         }
         Census.Pass all = this.head.equals(Due.START) ? new Census.Pass() : null;
         for (int page = 0; page < MAX_PAGES.get(); page++) {
@@ -215,8 +215,8 @@ public final class MessagePoller implements DueWork.Source {
     }
 
     /** Read one page, or enough to move twice as fast as the deliveries. */
-    private void advanceSweep(MessageStore store, long now, int turns) {
-        long wanted = 2L * turns;
+    private void advanceSweep(MessageStore store, long now, int finished) {
+        long wanted = 2L * finished;
         for (int page = 0; page < MAX_PAGES.get(); page++) {
             this.sweepEnd = this.sweep.equals(Due.START) ? now : this.sweepEnd;
             List<Due> due = findDue(store, this.sweepEnd, this.sweep);

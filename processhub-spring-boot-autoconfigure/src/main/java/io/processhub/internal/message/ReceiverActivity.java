@@ -100,8 +100,9 @@ final class ReceiverActivity {
     }
 
     void started(StoredMessage message) {
-        endAdmission(message.receiver());
-        update(message.receiver(), (turn) -> {
+        ChildKey receiver = message.receiver();
+endAdmission(receiver);
+update(receiver, (turn) -> {
             turn.running = message.id();
             turn.productive = true;
         });

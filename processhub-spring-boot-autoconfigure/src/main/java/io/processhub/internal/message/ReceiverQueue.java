@@ -57,7 +57,7 @@ final class ReceiverQueue {
 
     private final BiPredicate<ChildKey, BackgroundWork.Task> turn;
 
-    private int turns;
+    private int finished;
 
     private record Category(WorkKind kind, String type) {
     }
@@ -109,10 +109,10 @@ final class ReceiverQueue {
         });
     }
 
-    /** Return how many turns have begun since the last call. */
-    synchronized int takeTurnCount() {
-        int count = this.turns;
-        this.turns = 0;
+    /** Return how many receivers have had their last turn since the previous call. The others are queued again, so polling need not replace them. */
+    synchronized int takeFinishedCount() {
+        int count = this.finished;
+        this.finished = 0;
         return count;
     }
 
@@ -131,7 +131,7 @@ final class ReceiverQueue {
             boolean outdated = category.kind().equals(REMOTE)
                     && Time.since(queuedAt).compareTo(MAX_NOTIFICATION_AGE) > 0;
             boolean more = !outdated && this.turn.test(receiver, task);
-            if (end(receiver)) {
+            if (end(receiver, more)) {
                 addFresh(receiver);
             }
             else if (more) {
@@ -147,11 +147,11 @@ final class ReceiverQueue {
                 other.release();
             }
         }
-        this.turns++;
         return !this.running.merge(receiver, false, (_, _) -> true);
     }
 
-    private synchronized boolean end(ChildKey receiver) {
+    private synchronized boolean end(ChildKey receiver, boolean more) {
+this.finished += more ? 0 : 1;
         return Boolean.TRUE.equals(this.running.remove(receiver));
     }
 

@@ -10,16 +10,22 @@ public sealed interface MessageChange {
      * that they cannot affect each other.
      */
     static boolean areIndependent(List<MessageChange> changes) {
-        return sizeOf(changes) <= 1 << 20 && changes.stream()
-            .allMatch((change) -> change instanceof Consume(StoredMessage consumed)
-                    && consumed.status() == StoredMessage.Status.PENDING
-                    || change instanceof Send(StoredMessage message) && !message.isNamed()
-                            && message.status() == StoredMessage.Status.PENDING);
+        for (MessageChange change : changes) {
+if (!isIndependent(change)) { return false; }
+}
+return sizeOf(changes) <= 1 << 20;
+}
+
+private static boolean isIndependent(MessageChange change) {
+return change instanceof Consume(StoredMessage consumed) && consumed.status() == StoredMessage.Status.PENDING
+|| change instanceof Send(StoredMessage message) && !message.isNamed() && message.status() == StoredMessage.Status.PENDING;
     }
 
     /** Return the approximate number of bytes that a statement needs for some changes. */
     static int sizeOf(List<MessageChange> changes) {
-        return Math.clamp(changes.stream().mapToLong((change) -> switch (change) {
+        long size = 0;
+for (MessageChange change : changes) {
+size += switch (change) {
             case Send(StoredMessage message) -> message.size();
             case Begin begin -> begin.deadLetter().size();
             case Restore(StoredMessage message) -> message.size();
@@ -27,7 +33,9 @@ public sealed interface MessageChange {
             case Consume _ -> 128;
             case Require _ -> 128;
             case Abandon(StoredMessage deadLetter) -> deadLetter.size();
-        }).sum(), 0, 1 << 30);
+        };
+}
+return Math.clamp(size, 0, 1 << 30);
     }
 
     /** Stores a message, replacing any other in its slot. */

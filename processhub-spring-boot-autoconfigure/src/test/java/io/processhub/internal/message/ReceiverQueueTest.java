@@ -85,7 +85,7 @@ class ReceiverQueueTest {
         Time.advance(Duration.ofSeconds(61));
         this.completions.release(100);
         AtomicInteger dequeued = new AtomicInteger();
-        await().until(() -> dequeued.addAndGet(this.queue.takeTurnCount()) == 100);
+        await().until(() -> dequeued.addAndGet(this.queue.takeFinishedCount()) == 100);
         assertThat(this.turns).hasSizeLessThan(50);
     }
 
