@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import io.processhub.ErasureSelector;
 import io.processhub.Member;
@@ -25,19 +27,23 @@ import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.ErasureStore.Section;
+import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.store.StoredGroup;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.support.MemoryStateStore;
 import io.processhub.support.TestChildTypes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Erases a group while its messages keep sending their successors, and while workers
- * crash, freeze and join. The passes, requests and holds are real. The table and the
- * receivers are simulated, and advance before each statement and each round of requests.
+ * crash, freeze, join, lose their holds and continue after an eviction. The passes,
+ * requests and holds are real. The table and the receivers are simulated, and advance
+ * before each statement and each round of requests.
  */
 class ErasureSimulationTest {
 
@@ -61,23 +67,56 @@ class ErasureSimulationTest {
         }
     }
 
-    @Test
-    void deadLetterOfAWorkerThatJoinsDuringTheSearchIsErased() {
+    @ParameterizedTest
+    @EnumSource
+    void deadLetterOfAWorkerWithoutAHoldIsErased(MissingHold cause) {
         Run run = new Run(0);
-        run.faults = 0;
+        run.maxSteps = 0;
         run.send("erased");
-        run.afterSection = () -> {
-            if (run.workers.isEmpty()) {
-                Run.Worker joined = run.join();
-                joined.step();
-                joined.step();
-                joined.commit(false);
+        Run.Worker first = run.join();
+        if (cause == MissingHold.EVICTED) {
+            run.evict(first);
+        }
+        run.duringSearch = () -> {
+            Run.Worker worker = switch (cause) {
+                case JOINED, JOINED_AND_LEFT -> run.join();
+                case EXPIRED, EVICTED -> first;
+            };
+            worker.loseHold();
+            worker.step();
+            worker.step();
+            assertThat(worker.running).isTrue();
+            worker.commit(false);
+            if (cause == MissingHold.JOINED_AND_LEFT) {
+                run.crash(worker);
             }
         };
         run.erase();
     }
 
-    /** Implement only those methods that the erasure of a group calls. */
+    @Test
+    void lastMessageOfAnEntityThatDeletesItselfDuringTheSearchIsErased() {
+        Run run = new Run(0);
+        ErasureSelector selector = ErasureSelector.ofPrefix("erased");
+        run.duringSearch = () -> run.send("@entity/chat/erased", "other");
+
+        Erasure erasure = new Erasure(selector, run.host, NO_ENTITIES, run.store);
+        try (ErasureRequests.Exchange exchange = run.requests.new Exchange(selector)) {
+            assertThat(erasure.runPass(exchange, Duration.ZERO).isClean() && !run.rows.isEmpty()).isFalse();
+            erasure.runPass(exchange, Duration.ZERO);
+            assertThat(erasure.runPass(exchange, Duration.ZERO).isClean()).isTrue();
+        }
+
+        assertThat(run.rows).isEmpty();
+    }
+
+    enum MissingHold {
+
+        JOINED, JOINED_AND_LEFT, EXPIRED, EVICTED
+
+    }
+
+    /** Implement only those methods that an erasure without stored entities calls. */
     private static <T> T simulate(Class<T> type, InvocationHandler methods) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, methods));
     }
@@ -107,7 +146,10 @@ class ErasureSimulationTest {
 
         private final ErasureHost host = simulate(ErasureHost.class, (_, method, _) -> switch (method.getName()) {
             case "requireChanges" -> awaitWorkers();
-            case "workers" -> this.workers.stream().map((worker) -> worker.member).toList();
+            case "workers" ->
+                this.workers.stream().filter((worker) -> !worker.evicted).map((worker) -> worker.member).toList();
+            case "statements" -> new StatementLimit();
+            case "entityTypes" -> Set.of();
             case "node" -> "eraser";
             case "supportsErasure", "announceWithdrawals" -> true;
             default -> throw new AssertionError(method);
@@ -116,6 +158,8 @@ class ErasureSimulationTest {
         @SuppressWarnings("unchecked")
         private final ErasureStore store = simulate(ErasureStore.class, (_, method, args) -> switch (method.getName()) {
             case "searchMessages" -> search((Consumer<List<MessageRow>>) args[1]);
+            case "findInSnapshot" -> findInSnapshot((Predicate<MessageRow>) args[1]);
+            case "findTypes" -> Set.of();
             case "withdraw" -> change((List<MessageRow>) args[0], this::withdraw);
             case "deleteMessages" -> change((List<MessageRow>) args[0], this::delete);
             case "removeCompensations" -> List.of();
@@ -126,7 +170,10 @@ class ErasureSimulationTest {
                 simulate(Cluster.class, (_, _, args) -> receive((String) args[0], (ErasureRequest) args[1])),
                 this.host);
 
-        private Runnable afterSection = this::advance;
+        /** Runs once, after the first statement of the first search. */
+        private @Nullable Runnable duringSearch;
+
+        private int maxSteps = 7;
 
         private int faults = 6;
 
@@ -172,22 +219,28 @@ class ErasureSimulationTest {
         }
 
         void send(String group) {
+            send("sender", group);
+        }
+
+        void send(String sender, String group) {
             String id = "message" + this.numbers++;
-            StoredMessage message = new StoredMessage(id, id, "sender",
+            StoredMessage message = new StoredMessage(id, id, sender,
                     new StoredMessage.Invocation("receiver", "work()", "[]"), null,
                     "{\"" + StoredGroup.ENTRY + "\":\"" + group + "\"}", 1, 0, StoredMessage.Status.PENDING, 0, null);
             this.rows.put(id, new Row(message, Section.PENDING));
         }
 
         private void advance() {
-            for (int i = this.random.nextInt(8); i > 0 && !this.workers.isEmpty(); i--) {
+            for (int i = this.random.nextInt(this.maxSteps + 1); i > 0 && !this.workers.isEmpty(); i--) {
                 Worker worker = this.workers.get(this.random.nextInt(this.workers.size()));
                 if (this.faults > 0 && this.random.nextInt(8) == 0) {
                     this.faults--;
-                    switch (this.random.nextInt(3)) {
+                    switch (this.random.nextInt(5)) {
                         case 0 -> join();
                         case 1 -> worker.frozen = true;
-                        default -> remove(worker);
+                        case 2 -> worker.loseHold();
+                        case 3 -> evict(worker);
+                        default -> crash(worker);
                     }
                 }
                 else if (!worker.frozen) {
@@ -196,12 +249,15 @@ class ErasureSimulationTest {
             }
         }
 
-        /** An erasure cannot notice a worker that joins and leaves within one pass. */
-        private void remove(Worker worker) {
-            if (worker.held) {
-                worker.endTurn();
-                this.workers.remove(worker);
-            }
+        void crash(Worker worker) {
+            worker.endTurn();
+            this.workers.remove(worker);
+        }
+
+        /** The worker receives no more requests, but can still reach the table. */
+        void evict(Worker worker) {
+            worker.evicted = true;
+            worker.loseHold();
         }
 
         /** A request waits until a frozen worker continues or is evicted. */
@@ -209,7 +265,7 @@ class ErasureSimulationTest {
             advance();
             for (Worker worker : List.copyOf(this.workers)) {
                 if (worker.frozen && this.random.nextBoolean()) {
-                    remove(worker);
+                    evict(worker);
                 }
                 worker.frozen = false;
             }
@@ -221,6 +277,7 @@ class ErasureSimulationTest {
                 .filter((other) -> other.member.node().equals(node))
                 .findFirst()
                 .orElseThrow();
+            worker.erasure = request.erasure();
             worker.held = request.step() == ErasureMessage.Step.HOLD;
             if (worker.held) {
                 this.requests.receive(new ErasureMessage.ErasureResponse(request.request(),
@@ -239,9 +296,25 @@ class ErasureSimulationTest {
             for (Section section : List.of(Section.DEAD, Section.PENDING, Section.DISCARDED)) {
                 action.accept(
                         this.rows.values().stream().filter((row) -> row.section() == section).map(Row::listed).toList());
-                this.afterSection.run();
+                afterRead();
             }
             return true;
+        }
+
+        /** A page holds two rows. */
+        private @Nullable List<MessageRow> findInSnapshot(Predicate<MessageRow> selected) {
+            advance();
+            List<MessageRow> found = this.rows.values().stream().map(Row::listed).filter(selected).toList();
+            afterRead();
+            return (found.size() <= 2) ? found : null;
+        }
+
+        private void afterRead() {
+            if (this.duringSearch != null) {
+                this.duringSearch.run();
+                this.duringSearch = null;
+            }
+            advance();
         }
 
         private List<MessageRow> change(List<MessageRow> read, Consumer<String> action) {
@@ -277,8 +350,17 @@ class ErasureSimulationTest {
 
             private boolean held;
 
+            private boolean evicted;
+
+            private String erasure = "";
+
             Worker(String name) {
                 this.member = new Member(new MemberId(name), name, name);
+            }
+
+            void loseHold() {
+                this.holds.release(this.erasure);
+                this.held = false;
             }
 
             /** Read a message, begin it, or commit it. */
@@ -305,7 +387,7 @@ class ErasureSimulationTest {
             }
 
             void commit(boolean succeeded) {
-                assertThat(Run.this.completed && this.read.isSelected())
+                assertThat(Run.this.completed && !this.evicted && this.read.isSelected())
                     .as("running after the erasure, seed %d", Run.this.seed)
                     .isFalse();
                 StoredMessage message = this.read.message();
