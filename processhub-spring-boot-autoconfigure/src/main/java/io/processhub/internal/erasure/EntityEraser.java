@@ -70,6 +70,11 @@ final class EntityEraser {
         return this.called.size() + this.passivated;
     }
 
+    /** Return whether the stores have been searched, or no entities are selected. */
+    boolean hasSearched() {
+        return this.passes > 0 || this.scope.selector().group() != null;
+    }
+
     List<ChildKey> listActive() {
         return definedTypes().stream()
             .flatMap((type) -> this.host.listActive(this.scope.prefixIn(EntityKeys.PREFIX, type)).stream())

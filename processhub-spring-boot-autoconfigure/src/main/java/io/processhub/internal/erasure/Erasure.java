@@ -8,7 +8,6 @@ import io.processhub.ErasureResult;
 import io.processhub.ErasureSelector;
 import io.processhub.HubNotRunningException;
 import io.processhub.Member;
-import io.processhub.MemberId;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.logging.FailureText;
@@ -141,7 +140,7 @@ public final class Erasure {
     Pass runPass(ErasureRequests.Exchange workers, Duration wait) {
         Pass pass = new Pass();
         try {
-            Set<MemberId> held = workerIds();
+            boolean searched = this.entities.hasSearched();
             awaitWork(workers, wait, pass);
             boolean anyActive = !this.entities.listActive().isEmpty();
             if (this.messages != null) {
@@ -152,9 +151,10 @@ public final class Erasure {
                 this.entities.deleteByCalls(this.entities.listActive(), pass);
             }
             this.entities.eraseStored(pass);
-            if (pass.isClean() && !held.equals(workerIds())) {
-                // A worker without a hold may have moved a message behind the search.
-                pass.failed(new ProcessHubException("A member has joined or left during the search"));
+            if (this.messages != null && pass.isClean() && !searched) {
+                // An entity may have sent a message after the snapshot, and then deleted
+                // itself.
+                pass.add(1);
             }
             // Pauses come last, so that a crash releases no selected message.
             if (this.messages != null && pass.isClean()) {
@@ -168,10 +168,6 @@ public final class Erasure {
             pass.failed(ex);
         }
         return pass;
-    }
-
-    private Set<MemberId> workerIds() {
-        return Set.copyOf(this.host.workers().stream().map(Member::id).toList());
     }
 
     private void awaitWork(ErasureRequests.Exchange workers, Duration wait, Pass pass) {

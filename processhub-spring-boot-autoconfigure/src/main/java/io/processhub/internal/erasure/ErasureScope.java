@@ -55,6 +55,12 @@ public record ErasureScope(ErasureSelector selector) implements ErasureHolds.Sel
                 || hasCompensation(message.compensation());
     }
 
+    /** Return whether a row or its compensation is selected. */
+    boolean hasRow(ErasureStore.MessageRow row) {
+        return (row.section() == ErasureStore.Section.PAUSE) ? hasPause(row)
+                : hasMessage(row.sender(), row.receiver(), row.json()) || hasCompensation(row.compensation());
+    }
+
     boolean hasMessage(String sender, String receiver, String context) {
         String group = this.selector.group();
         return (group != null) ? group.equals(StoredGroup.in(context))

@@ -50,9 +50,23 @@ final class MessageEraser {
         return this.pauses;
     }
 
+    /**
+     * Only a snapshot shows that no message remains. A worker without a hold can move a
+     * message, or send its successor, to a page that has already been read.
+     */
     void eraseMessages(ErasureRequests.Exchange workers, Pass pass) {
         this.foundPauses.clear();
-        this.store.searchMessages(this.scope.selector(), (page) -> erase(page, workers, pass));
+        List<MessageRow> all = this.store.findInSnapshot(this.scope.selector(), this.scope::hasRow);
+        if (all == null) {
+            pass.add(1);
+            this.store.searchMessages(this.scope.selector(), (page) -> erase(page, workers, pass));
+        }
+        else if (!all.isEmpty()) {
+            this.host.statements().run(() -> {
+                erase(all, workers, pass);
+                return true;
+            });
+        }
     }
 
     private void erase(List<MessageRow> page, ErasureRequests.Exchange workers, Pass pass) {

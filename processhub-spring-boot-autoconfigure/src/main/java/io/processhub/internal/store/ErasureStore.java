@@ -3,6 +3,7 @@ package io.processhub.internal.store;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.ErasureSelector;
@@ -16,8 +17,17 @@ import org.jspecify.annotations.Nullable;
 public interface ErasureStore {
 
     /**
+     * Return all selected messages and pauses that existed at one moment during this
+     * call, or {@code null} if the messages exceed a page.
+     * @param selected decides about the rows that may concern the selector, on any thread
+     * and without blocking
+     */
+    @Nullable List<MessageRow> findInSnapshot(ErasureSelector selector, Predicate<MessageRow> selected);
+
+    /**
      * Pass pages of messages and pauses to an action. They include all that concern a
-     * selector, and may include others. The action may run on another thread.
+     * selector and do not change meanwhile, and may include others. The action may run on
+     * another thread.
      */
     void searchMessages(ErasureSelector selector, Consumer<List<MessageRow>> action);
 

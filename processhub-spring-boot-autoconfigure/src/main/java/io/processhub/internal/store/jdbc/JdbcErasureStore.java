@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.ErasureSelector;
@@ -60,6 +61,11 @@ final class JdbcErasureStore implements ErasureStore {
         this.messages = messages;
         this.clock = clock;
         this.search = new MessageSearch(executor, messages, entities.hubId());
+    }
+
+    @Override
+    public @Nullable List<MessageRow> findInSnapshot(ErasureSelector selector, Predicate<MessageRow> selected) {
+        return this.search.findInSnapshot(selector, selected);
     }
 
     @Override

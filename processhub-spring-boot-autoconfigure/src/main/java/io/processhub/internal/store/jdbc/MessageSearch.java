@@ -5,7 +5,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 
@@ -56,6 +60,11 @@ final class MessageSearch {
 
     private final SharedRequests<Search, Boolean> scans = new SharedRequests<>(this::scan);
 
+    private final BlockingQueue<Lookup> lookups = new LinkedBlockingQueue<>();
+
+    /** A snapshot occupies its connection throughout, so only one is open at a time. */
+    private final Object snapshotLock = new Object();
+
     /** Shrinks after a failure, because a slow disk could time out forever. */
     private volatile int window = WINDOW.get();
 
@@ -77,19 +86,58 @@ final class MessageSearch {
         }
     }
 
+    @Nullable List<MessageRow> findInSnapshot(ErasureSelector selector, Predicate<MessageRow> selected) {
+        Lookup lookup = new Lookup(selector, selected);
+        this.lookups.add(lookup);
+        synchronized (this.snapshotLock) {
+            if (this.lookups.contains(lookup)) {
+                List<Lookup> batch = new ArrayList<>();
+                this.lookups.drainTo(batch);
+                try {
+                    withWindow((size) -> this.executor.execute((session) -> readSnapshot(session, batch, size)));
+                    batch.forEach(Lookup::complete);
+                }
+                catch (RuntimeException ex) {
+                    batch.forEach((failed) -> failed.failure = ex);
+                }
+            }
+        }
+        return lookup.result();
+    }
+
+    private boolean readSnapshot(SqlSession session, List<Lookup> batch, int size) throws SQLException {
+        // The executor repeats this method after a conflict.
+        batch.forEach(Lookup::clear);
+        Sql filter = filterOf(batch.stream().map((lookup) -> lookup.selector).toList());
+        List<MessageRow> all = readAtOnce(session, filter, size).orElse(null);
+        if (all != null) {
+            batch.forEach((lookup) -> lookup.add(all));
+            return true;
+        }
+        session.beginSnapshot();
+        for (Section section : SECTIONS) {
+            Position next = Position.START;
+            while (!next.equals(Position.END) && batch.stream().anyMatch(Lookup::isOpen)) {
+                Position end = findEnd(session, section, next, size);
+                List<MessageRow> page = readWindow(session, section, next, end, filter);
+                batch.forEach((lookup) -> lookup.add(page));
+                next = Position.after(page, end);
+            }
+        }
+        return true;
+    }
+
     private boolean scan(List<Search> searches) {
+        Sql filter = filterOf(searches.stream().map((search) -> search.selector).toList());
+        withWindow((size) -> SECTIONS.forEach((section) -> scan(section, filter, size, searches)));
+        return true;
+    }
+
+    private void withWindow(IntConsumer scan) {
         int size = this.window;
         try {
-            Sql filter = filterOf(searches.stream().map((search) -> search.selector).toList());
-            List<MessageRow> all = this.executor.execute((session) -> readAtOnce(session, filter, size)).orElse(null);
-            if (all != null) {
-                deliver(all, searches);
-            }
-            else {
-                SECTIONS.forEach((section) -> scan(section, filter, size, searches));
-            }
+            scan.accept(size);
             this.window = Math.min(2 * size, WINDOW.get());
-            return true;
         }
         catch (RuntimeException ex) {
             this.window = Math.max(size / 4, WINDOW.minimum());
@@ -116,7 +164,7 @@ final class MessageSearch {
             List<MessageRow> page = this.executor
                 .execute((session) -> readWindow(session, section, start, end, filter));
             deliver(page, searches);
-            next = (page.size() < PAGE.get()) ? end : new Position(page.getLast().readyAt(), page.getLast().sequence());
+            next = Position.after(page, end);
         }
     }
 
@@ -204,6 +252,68 @@ final class MessageSearch {
         static final Position START = new Position(Long.MIN_VALUE, 0);
 
         static final Position END = new Position(Long.MAX_VALUE, Long.MAX_VALUE);
+
+        /** Return where a scan continues, given a page and the end of its window. */
+        static Position after(List<MessageRow> page, Position end) {
+            return (page.size() < PAGE.get()) ? end : new Position(page.getLast().readyAt(), page.getLast().sequence());
+        }
+
+    }
+
+    /** One erasure's part in a snapshot. Its failure does not affect the others. */
+    private static final class Lookup {
+
+        private final ErasureSelector selector;
+
+        private final Predicate<MessageRow> selected;
+
+        private final List<MessageRow> rows = new ArrayList<>();
+
+        /** Excludes pauses, because all of them remain until the last search. */
+        private int messages;
+
+        private boolean complete;
+
+        private volatile @Nullable RuntimeException failure;
+
+        Lookup(ErasureSelector selector, Predicate<MessageRow> selected) {
+            this.selector = selector;
+            this.selected = selected;
+        }
+
+        void clear() {
+            this.rows.clear();
+            this.messages = 0;
+        }
+
+        boolean isOpen() {
+            return this.failure == null && this.messages <= PAGE.get();
+        }
+
+        void add(List<MessageRow> page) {
+            try {
+                for (MessageRow row : page) {
+                    if (isOpen() && this.selected.test(row)) {
+                        this.rows.add(row);
+                        this.messages += (row.section() != Section.PAUSE) ? 1 : 0;
+                    }
+                }
+            }
+            catch (RuntimeException ex) {
+                this.failure = ex;
+            }
+        }
+
+        void complete() {
+            this.complete = isOpen();
+        }
+
+        @Nullable List<MessageRow> result() {
+            if (this.failure != null) {
+                throw this.failure;
+            }
+            return this.complete ? this.rows : null;
+        }
 
     }
 

@@ -6,17 +6,21 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
 import io.processhub.ErasureSelector;
 import io.processhub.durability.DurableTables;
+import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.transaction.CallTransaction;
 import io.processhub.support.H2Databases;
+import io.processhub.support.SmallSizes;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import org.h2.jdbcx.JdbcConnectionPool;
@@ -98,6 +102,26 @@ class LateWritesTest {
             erasedCompensationStaysErased(send(prefix + "b", "b"));
             this.jdbc.update("delete from PROCESSHUB_MESSAGE");
         }
+        try (SmallSizes _ = SmallSizes.inJvm(Map.of("MessageSearch.PAGE", 10))) {
+            snapshotIncludesAMessageThatMovesBehindTheSearch();
+        }
+    }
+
+    private void snapshotIncludesAMessageThatMovesBehindTheSearch() {
+        IntStream.range(0, 10).forEach((i) -> send("m" + i, "m" + i));
+        StoredMessage moved = send("moved", "moved");
+
+        List<MessageRow> found = this.store.erasure().findInSnapshot(ERASED, (row) -> {
+            if (row.id().equals("m0")) {
+                // This makes it a provisional dead letter, and those have been read.
+                begin(moved);
+            }
+            return row.id().equals(moved.id());
+        });
+
+        assertThat(found).extracting(MessageRow::id).containsExactly(moved.id());
+        assertThat(this.store.messages().exists(moved)).isFalse();
+        assertThat(this.store.erasure().findInSnapshot(ERASED, (_) -> true)).as("more than a page").isNull();
     }
 
     private void erasedMessageStaysErased(StoredMessage message) {

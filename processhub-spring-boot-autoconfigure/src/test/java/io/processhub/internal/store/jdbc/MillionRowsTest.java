@@ -141,6 +141,9 @@ class MillionRowsTest {
         search.search(ErasureSelector.ofPrefix("absent/"), (page) -> assertThat(page).isEmpty());
         System.out.printf("search for an erasure: %.1f s%n", (System.nanoTime() - begin) / 1e9);
         assertThat(reads.getAsLong() - before).isBetween(1L, 2_500_000L);
+        before = reads.getAsLong();
+        assertThat(search.findInSnapshot(ErasureSelector.ofPrefix("absent/"), (_) -> true)).isEmpty();
+        assertThat(reads.getAsLong() - before).isBetween(1L, 2_500_000L);
     }
 
     /** Spread the alarms over 24 hours, in an order unrelated to the keys. */

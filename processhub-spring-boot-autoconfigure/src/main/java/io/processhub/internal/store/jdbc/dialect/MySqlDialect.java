@@ -368,10 +368,19 @@ class MySqlDialect implements Dialect {
 
         @Override
         public void begin() throws SQLException {
+            // The default level would also lock the gaps between rows.
+            beginAt("read committed");
+        }
+
+        @Override
+        public void beginSnapshot() throws SQLException {
+            beginAt("repeatable read");
+        }
+
+        private void beginAt(String isolation) throws SQLException {
             setIdleTime(idleTimeBeforeCommit(timeout()));
             super.begin();
-            // The default level would also lock the gaps between rows.
-            Sql.execute(connection(), "set transaction isolation level read committed");
+            Sql.execute(connection(), "set transaction isolation level " + isolation);
         }
 
         @Override

@@ -132,8 +132,17 @@ final class PostgresSession extends SqlSession {
 
     @Override
     public void begin() throws SQLException {
+        beginAt("read committed");
+    }
+
+    @Override
+    public void beginSnapshot() throws SQLException {
+        beginAt("repeatable read");
+    }
+
+    private void beginAt(String isolation) throws SQLException {
         super.begin();
-        this.pendingSettings = "set transaction isolation level read committed; " + settings() + "; "
+        this.pendingSettings = "set transaction isolation level " + isolation + "; " + settings() + "; "
                 + idleLimit(idleTimeBeforeCommit(timeout())) + "; ";
     }
 

@@ -46,6 +46,9 @@ public class SqlSession {
 
     private boolean ending;
 
+    /** The connection's own isolation level, if a snapshot has replaced it. */
+    private @Nullable Integer ownIsolation;
+
     /**
      * Whether the connection's own idle timeout is short enough even before the commit.
      */
@@ -250,6 +253,17 @@ public class SqlSession {
     }
 
     /**
+     * Begin a transaction whose queries all see the same committed rows, and lock none.
+     * It lasts until {@link #reset}. A dialect whose serializable reads take locks must
+     * override this method.
+     */
+    public void beginSnapshot() throws SQLException {
+        this.ownIsolation = this.connection.getTransactionIsolation();
+        this.connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+        begin();
+    }
+
+    /**
      * Make the database end the current transaction if this member is silent for the
      * given time, and return whether that limit applies.
      * @param maxOwn the database's own timeout stays in force if it is at most this long
@@ -335,6 +349,9 @@ public class SqlSession {
             this.connection.rollback();
             this.connection.setAutoCommit(true);
             restoreIdleTime();
+        }
+        if (this.ownIsolation != null) {
+            this.connection.setTransactionIsolation(this.ownIsolation);
         }
     }
 
