@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import io.processhub.CallOptions;
@@ -220,14 +221,27 @@ class FormerPrimaryClusterTest {
             .allSatisfy((member) -> assertThat(this.waits.get(member.hub()).get()).isLessThan(3000));
     }
 
-    /** Block the event loop of a member at its next renewal. */
+    /** Block the event loop of a member before it executes its next actions. */
+    @SuppressWarnings("unchecked")
     private static void pause(TestMember member, Duration duration) throws InterruptedException {
-        Object lease = member.bean(LocalHub.class);
-        for (String field : List.of("run", "member", "lease")) {
-            lease = Objects.requireNonNull(ReflectionTestUtils.getField(lease, field));
+        Object loop = member.bean(LocalHub.class);
+        for (String field : List.of("run", "member", "view", "loop")) {
+            loop = Objects.requireNonNull(ReflectionTestUtils.getField(loop, field));
         }
-        synchronized (lease) {
+        Consumer<Object> executor = (Consumer<Object>) ReflectionTestUtils.getField(loop, "effects");
+        CountDownLatch blocked = new CountDownLatch(1);
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        Consumer<Object> blocking = (_) -> {
+            blocked.countDown();
+            resumed.join();
+        };
+        ReflectionTestUtils.setField(loop, "effects", blocking.andThen(Objects.requireNonNull(executor)));
+        try {
+            await().until(() -> blocked.getCount() == 0);
             Thread.sleep(duration);
+        }
+        finally {
+            resumed.complete(true);
         }
     }
 
