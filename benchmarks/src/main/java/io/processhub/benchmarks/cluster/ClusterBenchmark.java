@@ -5,12 +5,9 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 import io.processhub.benchmarks.Options;
@@ -52,7 +49,8 @@ public final class ClusterBenchmark {
                     System.out.printf("run %d of %d: %d children, %s%n", run + 1, options.number("runs"), children,
                             String.join(", ", names));
                     report.noteLoad();
-                    runSubjects(names, report, settings, children, run);
+                    int number = run;
+Turns.runSubjects(names, report, (subject, turns) -> new Trial(report, settings, subject, children, turns).execute(number));
                     report.write();
                 }
             }
@@ -80,26 +78,6 @@ public final class ClusterBenchmark {
             .values());
     }
 
-    /**
-     * Run the subjects side by side. A failure ends only that subject's run and keeps its
-     * samples so far.
-     */
-    private static void runSubjects(List<String> names, Report report, Settings settings, int children, int run) {
-        List<Subject> subjects = names.stream().map(Subject::named).toList();
-        Iterator<Turns> all = Turns.of(names.size()).iterator();
-        try (ExecutorService lives = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
-            for (Subject subject : subjects) {
-                Turns turns = all.next();
-                lives.execute(() -> {
-                    try (turns) {
-                        new Trial(report, settings, subject, children, turns).execute(run);
-                    }
-                    catch (IOException | RuntimeException ex) {
-                        report.fail(subject.name(), ex);
-                    }
-                });
-            }
-        }
-    }
+    
 
 }

@@ -2,9 +2,14 @@ package io.processhub.benchmarks.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Phaser;
 import java.util.stream.IntStream;
+
+import io.processhub.benchmarks.report.Report;
 
 /**
  * Lets concurrent clusters take turns, each driven through the same steps by its own
@@ -30,7 +35,15 @@ final class Turns implements AutoCloseable {
 
     }
 
-    private Turns(Phaser all, int clusters, int place) {
+    /** All steps of one subject. */
+@FunctionalInterface
+interface Run {
+
+void execute(Subject subject, Turns turns) throws IOException;
+
+}
+
+private Turns(Phaser all, int clusters, int place) {
         this.all = all;
         this.clusters = clusters;
         this.place = place;
@@ -42,7 +55,29 @@ final class Turns implements AutoCloseable {
         return IntStream.range(0, clusters).mapToObj((place) -> new Turns(all, clusters, place)).toList();
     }
 
-    /** Return whether other clusters would have to wait for a turn taken now. */
+    /**
+* Run the subjects side by side. A failure ends only that subject's run and keeps its
+* samples so far.
+*/
+static void runSubjects(List<String> names, Report report, Run run) {
+List<Subject> subjects = names.stream().map(Subject::named).toList();
+Iterator<Turns> all = of(names.size()).iterator();
+try (ExecutorService threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
+for (Subject subject : subjects) {
+Turns turns = all.next();
+threads.execute(() -> {
+try (turns) {
+run.execute(subject, turns);
+}
+catch (IOException | RuntimeException ex) {
+report.fail(subject.name(), ex);
+}
+});
+}
+}
+}
+
+/** Return whether other clusters would have to wait for a turn taken now. */
     boolean areShared() {
         return this.clusters > 1 && !this.taking;
     }
