@@ -110,7 +110,7 @@ final class Changes {
     private void join(String what) throws IOException {
         int children = this.samples.children();
         this.cluster.awaitIdle();
-long launched = MemberProcess.now();
+        long launched = MemberProcess.now();
         MemberProcess newcomer = this.cluster.launch();
         this.cluster.members().add(newcomer);
         newcomer.awaitReady();
@@ -162,7 +162,7 @@ long launched = MemberProcess.now();
 
     private void leave(MemberProcess leaver) {
         this.cluster.awaitIdle();
-String[] times = leaver.ask("leave").split(" ");
+        String[] times = leaver.ask("leave").split(" ");
         long began = Long.parseLong(times[0]);
         Summary summary = this.cluster.awaitSettled(this.samples.children());
         lastMoved("graceful leave of the fourth: last child moved", summary, began);

@@ -50,7 +50,8 @@ public final class ClusterBenchmark {
                             String.join(", ", names));
                     report.noteLoad();
                     int number = run;
-Turns.runSubjects(names, report, (subject, turns) -> new Trial(report, settings, subject, children, turns).execute(number));
+                    Turns.runSubjects(names, report,
+                            (subject, turns) -> new Trial(report, settings, subject, children, turns).execute(number));
                     report.write();
                 }
             }
@@ -77,7 +78,5 @@ Turns.runSubjects(names, report, (subject, turns) -> new Trial(report, settings,
                     LinkedHashMap::new, Collectors.toList()))
             .values());
     }
-
-    
 
 }

@@ -44,11 +44,14 @@ public record OverloadBenchmark(BenchCluster cluster, JdbcTemplate jdbc, Options
 
     /**
      * The options and their defaults. With {@code library=@<commit>}, the members use
-     * that commit. With {@code before=@<commit>}, a second cluster uses it, and both take {@link Turns}.
+     * that commit. With {@code before=@<commit>}, a second cluster uses it, and both take
+     * {@link Turns}.
      */
-public static final Map<String, String> DEFAULTS = Map.ofEntries(Map.entry("runs", "1"), Map.entry("only", String.join(",", SCENARIOS)),
-Map.entry("messages", "100000"), Map.entry("balances", "1000,100000"), Map.entry("workloads", "ledger,spread"), Map.entry("seconds", "60"),
-Map.entry("warm-up-millis", WarmUp.DEFAULT_LIMIT), Map.entry("repeats", "1"), Map.entry("library", ""), Map.entry("before", ""), Map.entry("heap", "512m"), Map.entry("gc", "Serial"));
+    public static final Map<String, String> DEFAULTS = Map.ofEntries(Map.entry("runs", "1"),
+            Map.entry("only", String.join(",", SCENARIOS)), Map.entry("messages", "100000"),
+            Map.entry("balances", "1000,100000"), Map.entry("workloads", "ledger,spread"), Map.entry("seconds", "60"),
+            Map.entry("warm-up-millis", WarmUp.DEFAULT_LIMIT), Map.entry("repeats", "1"), Map.entry("library", ""),
+            Map.entry("before", ""), Map.entry("heap", "512m"), Map.entry("gc", "Serial"));
 
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
@@ -61,38 +64,38 @@ Map.entry("warm-up-millis", WarmUp.DEFAULT_LIMIT), Map.entry("repeats", "1"), Ma
         Settings settings = new Settings(List.of(), ClusterBenchmark.memberFlags(options),
                 Path.of(options.text("out"), "logs"), 0, 1, 1, options.number("warm-up-millis"));
         List<String> names = new ArrayList<>(List.of("state" + options.text("library")));
-if (!options.text("before").isEmpty()) {
-names.add("state" + options.text("before"));
-}
-for (int run = 0; run < options.number("runs"); run++) {
-report.noteLoad();
-Turns.runSubjects(names, report, (subject, turns) -> {
-try (Postgres database = new Postgres("-c", "shared_preload_libraries=pg_stat_statements");
-SingleConnectionDataSource observer = new SingleConnectionDataSource(database.url(), true);
-BenchCluster cluster = new BenchCluster(settings, subject, turns)) {
-database.execute("overload.sql");
-turns.take(() -> cluster.add(2, "--benchmark.database=" + database.url() + DatabaseLink.PARAMETER));
-cluster.first().ask("prepare");
-new OverloadBenchmark(cluster, new JdbcTemplate(observer), options, report).run();
-}
-});
-Collections.reverse(names);
-}
-}
+        if (!options.text("before").isEmpty()) {
+            names.add("state" + options.text("before"));
+        }
+        for (int run = 0; run < options.number("runs"); run++) {
+            report.noteLoad();
+            Turns.runSubjects(names, report, (subject, turns) -> {
+                try (Postgres database = new Postgres("-c", "shared_preload_libraries=pg_stat_statements");
+                        SingleConnectionDataSource observer = new SingleConnectionDataSource(database.url(), true);
+                        BenchCluster cluster = new BenchCluster(settings, subject, turns)) {
+                    database.execute("overload.sql");
+                    turns.take(() -> cluster.add(2, "--benchmark.database=" + database.url() + DatabaseLink.PARAMETER));
+                    cluster.first().ask("prepare");
+                    new OverloadBenchmark(cluster, new JdbcTemplate(observer), options, report).run();
+                }
+            });
+            Collections.reverse(names);
+        }
+    }
 
-private void run() {
-int messages = this.options.number("messages");
-for (String scenario : SCENARIOS.stream().filter(this.options.list("only")::contains).toList()) {
-switch (scenario) {
-case "transfer" -> this.cluster.inTurn(this::transfer);
-case "one" -> this.cluster.inTurn(() -> deliver(scenario, "spread", messages / 50, 1));
-case "slow" -> this.cluster.inTurn(() -> besideCalls(scenario, "ledger", messages / 20));
-case "distinct" -> this.cluster.inTurn(() -> besideCalls(scenario, "spread", messages));
-case "scheduler" -> besideScheduler(messages);
-case "calls" -> this.cluster.inTurn(() -> this.options.list("workloads").forEach(this::tooManyCalls));
-default -> this.cluster.inTurn(() -> starved(messages / 5));
-}
-add(scenario, "quorum losses so far", "",
+    private void run() {
+        int messages = this.options.number("messages");
+        for (String scenario : SCENARIOS.stream().filter(this.options.list("only")::contains).toList()) {
+            switch (scenario) {
+                case "transfer" -> this.cluster.inTurn(this::transfer);
+                case "one" -> this.cluster.inTurn(() -> deliver(scenario, "spread", messages / 50, 1));
+                case "slow" -> this.cluster.inTurn(() -> besideCalls(scenario, "ledger", messages / 20));
+                case "distinct" -> this.cluster.inTurn(() -> besideCalls(scenario, "spread", messages));
+                case "scheduler" -> besideScheduler(messages);
+                case "calls" -> this.cluster.inTurn(() -> this.options.list("workloads").forEach(this::tooManyCalls));
+                default -> this.cluster.inTurn(() -> starved(messages / 5));
+            }
+            add(scenario, "quorum losses so far", "",
                     this.cluster.all("quorum-losses").stream().mapToDouble(Double::parseDouble).sum());
         }
     }
@@ -155,23 +158,25 @@ add(scenario, "quorum losses so far", "",
 
     private void besideScheduler(int count) {
         this.cluster.inTurn(() -> deliver("messages" + WarmUp.COLD, "spread", count / 2, count / 10));
-this.cluster.inTurn(() -> {
-schedule("db-scheduler" + WarmUp.COLD, count / 2, count / 10);
-WarmUp.run(this.cluster, new Samples(this.report, this.cluster.subject().name(), 0), "deposits", () -> {
-deliver("messages, warming up", "spread", count / 5, count / 50);
-schedule("db-scheduler, warming up", count / 5, count / 50);
-});
-});
-for (int balances : this.options.numbers("balances")) {
-for (int i = 0; i < this.options.number("repeats"); i++) {
-double[] rates = new double[2];
-this.cluster.turns().take(() -> rates[0] = deliver("messages, " + balances + " balances", "spread", count, balances));
-this.cluster.turns().take(() -> rates[1] = schedule("db-scheduler, " + balances + " balances", count, balances));
-add(balances + " balances", "ratio to db-scheduler", "", rates[0] / rates[1]);
-// An odd number of turns lets the other cluster go first next time.
-this.cluster.turns().take(() -> this.jdbc.execute("vacuum"));
-}
-}
+        this.cluster.inTurn(() -> {
+            schedule("db-scheduler" + WarmUp.COLD, count / 2, count / 10);
+            WarmUp.run(this.cluster, new Samples(this.report, this.cluster.subject().name(), 0), "deposits", () -> {
+                deliver("messages, warming up", "spread", count / 5, count / 50);
+                schedule("db-scheduler, warming up", count / 5, count / 50);
+            });
+        });
+        for (int balances : this.options.numbers("balances")) {
+            for (int i = 0; i < this.options.number("repeats"); i++) {
+                double[] rates = new double[2];
+                this.cluster.turns()
+                    .take(() -> rates[0] = deliver("messages, " + balances + " balances", "spread", count, balances));
+                this.cluster.turns()
+                    .take(() -> rates[1] = schedule("db-scheduler, " + balances + " balances", count, balances));
+                add(balances + " balances", "ratio to db-scheduler", "", rates[0] / rates[1]);
+                // An odd number of turns lets the other cluster go first next time.
+                this.cluster.turns().take(() -> this.jdbc.execute("vacuum"));
+            }
+        }
     }
 
     private double deliver(String name, String workload, int count, int receivers) {

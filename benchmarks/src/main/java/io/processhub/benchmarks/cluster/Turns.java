@@ -36,14 +36,14 @@ final class Turns implements AutoCloseable {
     }
 
     /** All steps of one subject. */
-@FunctionalInterface
-interface Run {
+    @FunctionalInterface
+    interface Run {
 
-void execute(Subject subject, Turns turns) throws IOException;
+        void execute(Subject subject, Turns turns) throws IOException;
 
-}
+    }
 
-private Turns(Phaser all, int clusters, int place) {
+    private Turns(Phaser all, int clusters, int place) {
         this.all = all;
         this.clusters = clusters;
         this.place = place;
@@ -56,28 +56,28 @@ private Turns(Phaser all, int clusters, int place) {
     }
 
     /**
-* Run the subjects side by side. A failure ends only that subject's run and keeps its
-* samples so far.
-*/
-static void runSubjects(List<String> names, Report report, Run run) {
-List<Subject> subjects = names.stream().map(Subject::named).toList();
-Iterator<Turns> all = of(names.size()).iterator();
-try (ExecutorService threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
-for (Subject subject : subjects) {
-Turns turns = all.next();
-threads.execute(() -> {
-try (turns) {
-run.execute(subject, turns);
-}
-catch (IOException | RuntimeException ex) {
-report.fail(subject.name(), ex);
-}
-});
-}
-}
-}
+     * Run the subjects side by side. A failure ends only that subject's run and keeps its
+     * samples so far.
+     */
+    static void runSubjects(List<String> names, Report report, Run run) {
+        List<Subject> subjects = names.stream().map(Subject::named).toList();
+        Iterator<Turns> all = of(names.size()).iterator();
+        try (ExecutorService threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
+            for (Subject subject : subjects) {
+                Turns turns = all.next();
+                threads.execute(() -> {
+                    try (turns) {
+                        run.execute(subject, turns);
+                    }
+                    catch (IOException | RuntimeException ex) {
+                        report.fail(subject.name(), ex);
+                    }
+                });
+            }
+        }
+    }
 
-/** Return whether other clusters would have to wait for a turn taken now. */
+    /** Return whether other clusters would have to wait for a turn taken now. */
     boolean areShared() {
         return this.clusters > 1 && !this.taking;
     }

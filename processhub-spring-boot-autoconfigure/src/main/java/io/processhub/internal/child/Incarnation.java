@@ -798,10 +798,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             work.reply(result);
         }
         else if (call.command() == HubCommand.DELETE) {
-            pending.thenAcceptAsync(
-                    (recorded) -> call.reply(recorded ? result
-                            : CallResult.Failed.of(ChildCallException.Reason.CHILD_STOPPED,
-                                    "the deletion was not confirmed, because the entity's range ended on this member or could not record it")),
+            pending.thenAcceptAsync((recorded) -> call.reply(recorded ? result : CallResult.Failed.of(
+                    ChildCallException.Reason.CHILD_STOPPED,
+                    "the deletion was not confirmed, because the entity's range ended on this member or could not record it")),
                     pending.isDone() ? Runnable::run : Threads.virtual("processhub-confirm")::start);
         }
         else {

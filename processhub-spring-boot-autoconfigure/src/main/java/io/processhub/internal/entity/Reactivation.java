@@ -64,9 +64,8 @@ public final class Reactivation {
      * @param listed reads the range's stored list, and may block
      */
     public CompletableFuture<Boolean> requestIfListed(ChildKey entity, BooleanSupplier listed) {
-        return this.background.submit(WorkKind.ACTIVATION, EntityKeys.type(entity),
-                () -> listed.getAsBoolean() ? call(entity, TIMEOUT, ACTIVATE)
-                        : CompletableFuture.completedFuture(false));
+        return this.background.submit(WorkKind.ACTIVATION, EntityKeys.type(entity), () -> listed.getAsBoolean()
+                ? call(entity, TIMEOUT, ACTIVATE) : CompletableFuture.completedFuture(false));
     }
 
     /** Activate an entity, if that is still wanted when its turn comes. */

@@ -36,12 +36,13 @@ public final class DeliveryRules {
      */
     public static List<StoredMessage> order(List<StoredMessage> page, int limit) {
         List<StoredMessage> sorted = new ArrayList<>(page);
-sorted.sort(Comparator.comparingLong(StoredMessage::dueAt));
-if (sorted.isEmpty() || sorted.getFirst().dueAt() > 0 || sorted.getFirst().dueAt() == sorted.getLast().dueAt()) {
-// Messages of one kind need no merging.
-return sorted.subList(0, Math.min(limit, sorted.size()));
-}
-Deque<StoredMessage> prompt = new ArrayDeque<>();
+        sorted.sort(Comparator.comparingLong(StoredMessage::dueAt));
+        if (sorted.isEmpty() || sorted.getFirst().dueAt() > 0
+                || sorted.getFirst().dueAt() == sorted.getLast().dueAt()) {
+            // Messages of one kind need no merging.
+            return sorted.subList(0, Math.min(limit, sorted.size()));
+        }
+        Deque<StoredMessage> prompt = new ArrayDeque<>();
         Deque<StoredMessage> delayed = new ArrayDeque<>();
         sorted.forEach((message) -> ((message.dueAt() == 0) ? prompt : delayed).add(message));
         // An unread message without a delay may precede the rows from this one on.
@@ -65,9 +66,9 @@ Deque<StoredMessage> prompt = new ArrayDeque<>();
      */
     static List<String> sendersInDoubt(List<StoredMessage> page, List<StoredMessage> ordered, int limit) {
         if (page.size() <= limit) {
-return List.of();
-}
-LongSummaryStatistics delayed = page.stream()
+            return List.of();
+        }
+        LongSummaryStatistics delayed = page.stream()
             .mapToLong(StoredMessage::dueAt)
             .filter((dueAt) -> dueAt != 0)
             .summaryStatistics();

@@ -189,47 +189,49 @@ public final class MessageStalls {
      */
     private int follow(List<Outline> page, List<MessageWait> waits, Function<StoredMessage, Category> categories) {
         Map<Category, Integer> taken = new HashMap<>();
-this.followed.values().forEach((known) -> taken.merge(categories.apply(known.message()), 1, Integer::sum));
-Map<Category, Integer> candidates = new HashMap<>();
-long end = Time.after(MAX_CONFIRMATION);
-int examined = 0;
-do {
-// Usually the first candidates suffice, and each adds three subqueries.
-int size = (examined == 0) ? 2 * FOLLOWED_PER_PAGE : CONFIRMED_AT_ONCE;
-List<StoredMessage> batch = new ArrayList<>();
-for (; examined < page.size() && batch.size() < size; examined++) {
-StoredMessage message = page.get(examined).message();
-if (waits.get(examined).overdue() && !this.followed.containsKey(message.id())) {
-Category category = categories.apply(message);
-if (isWorthConfirming(candidates.merge(category, 1, Integer::sum), taken.getOrDefault(category, 0))) {
-batch.add(message);
-}
-}
-}
-List<MessageWait> confirmed = batch.isEmpty() ? List.of() : this.inspector.explain(batch);
-Map<Category, Integer> added = new HashMap<>();
-for (int i = 0; i < batch.size(); i++) {
-StoredMessage message = batch.get(i);
-Category category = categories.apply(message);
-if (confirmed.get(i).overdue() && added.merge(category, 1, Integer::sum) <= FOLLOWED_PER_PAGE) {
-taken.merge(category, 1, Integer::sum);
-this.followed.put(message.id(), new Followed(message, confirmed.get(i), Time.nanos(), false));
-}
-}
-}
-while (examined < page.size() && !Time.hasPassed(end));
+        this.followed.values().forEach((known) -> taken.merge(categories.apply(known.message()), 1, Integer::sum));
+        Map<Category, Integer> candidates = new HashMap<>();
+        long end = Time.after(MAX_CONFIRMATION);
+        int examined = 0;
+        do {
+            // Usually the first candidates suffice, and each adds three subqueries.
+            int size = (examined == 0) ? 2 * FOLLOWED_PER_PAGE : CONFIRMED_AT_ONCE;
+            List<StoredMessage> batch = new ArrayList<>();
+            for (; examined < page.size() && batch.size() < size; examined++) {
+                StoredMessage message = page.get(examined).message();
+                if (waits.get(examined).overdue() && !this.followed.containsKey(message.id())) {
+                    Category category = categories.apply(message);
+                    if (isWorthConfirming(candidates.merge(category, 1, Integer::sum),
+                            taken.getOrDefault(category, 0))) {
+                        batch.add(message);
+                    }
+                }
+            }
+            List<MessageWait> confirmed = batch.isEmpty() ? List.of() : this.inspector.explain(batch);
+            Map<Category, Integer> added = new HashMap<>();
+            for (int i = 0; i < batch.size(); i++) {
+                StoredMessage message = batch.get(i);
+                Category category = categories.apply(message);
+                if (confirmed.get(i).overdue() && added.merge(category, 1, Integer::sum) <= FOLLOWED_PER_PAGE) {
+                    taken.merge(category, 1, Integer::sum);
+                    this.followed.put(message.id(), new Followed(message, confirmed.get(i), Time.nanos(), false));
+                }
+            }
+        }
+        while (examined < page.size() && !Time.hasPassed(end));
         return examined;
     }
 
     /**
-* Until a category has a followed message, all its candidates are searched. After that, a sample suffices, because a full search would slow down the backlog.
-* @param candidate the number of the candidate among those of its category and page
-*/
-private static boolean isWorthConfirming(int candidate, int followed) {
-return followed == 0 || candidate <= Math.min(FOLLOWED_PER_PAGE, MAX_FOLLOWED - followed);
-}
+     * Until a category has a followed message, all its candidates are searched. After
+     * that, a sample suffices, because a full search would slow down the backlog.
+     * @param candidate the number of the candidate among those of its category and page
+     */
+    private static boolean isWorthConfirming(int candidate, int followed) {
+        return followed == 0 || candidate <= Math.min(FOLLOWED_PER_PAGE, MAX_FOLLOWED - followed);
+    }
 
-private void updateStalls(Function<StoredMessage, Category> categories, @Nullable String problem) {
+    private void updateStalls(Function<StoredMessage, Category> categories, @Nullable String problem) {
         Map<String, Followed> stuck = new HashMap<>();
         for (Followed known : this.followed.values()) {
             Category category = categories.apply(known.message());

@@ -101,8 +101,8 @@ final class ReceiverActivity {
 
     void started(StoredMessage message) {
         ChildKey receiver = message.receiver();
-endAdmission(receiver);
-update(receiver, (turn) -> {
+        endAdmission(receiver);
+        update(receiver, (turn) -> {
             turn.running = message.id();
             turn.productive = true;
         });

@@ -109,7 +109,10 @@ final class ReceiverQueue {
         });
     }
 
-    /** Return how many receivers have had their last turn since the previous call. The others are queued again, so polling need not replace them. */
+    /**
+     * Return how many receivers have had their last turn since the previous call. The
+     * others are queued again, so polling need not replace them.
+     */
     synchronized int takeFinishedCount() {
         int count = this.finished;
         this.finished = 0;
@@ -151,7 +154,7 @@ final class ReceiverQueue {
     }
 
     private synchronized boolean end(ChildKey receiver, boolean more) {
-this.finished += more ? 0 : 1;
+        this.finished += more ? 0 : 1;
         return Boolean.TRUE.equals(this.running.remove(receiver));
     }
 

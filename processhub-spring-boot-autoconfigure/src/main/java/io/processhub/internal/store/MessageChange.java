@@ -11,31 +11,34 @@ public sealed interface MessageChange {
      */
     static boolean areIndependent(List<MessageChange> changes) {
         for (MessageChange change : changes) {
-if (!isIndependent(change)) { return false; }
-}
-return sizeOf(changes) <= 1 << 20;
-}
+            if (!isIndependent(change)) {
+                return false;
+            }
+        }
+        return sizeOf(changes) <= 1 << 20;
+    }
 
-private static boolean isIndependent(MessageChange change) {
-return change instanceof Consume(StoredMessage consumed) && consumed.status() == StoredMessage.Status.PENDING
-|| change instanceof Send(StoredMessage message) && !message.isNamed() && message.status() == StoredMessage.Status.PENDING;
+    private static boolean isIndependent(MessageChange change) {
+        return change instanceof Consume(StoredMessage consumed) && consumed.status() == StoredMessage.Status.PENDING
+                || change instanceof Send(StoredMessage message) && !message.isNamed()
+                        && message.status() == StoredMessage.Status.PENDING;
     }
 
     /** Return the approximate number of bytes that a statement needs for some changes. */
     static int sizeOf(List<MessageChange> changes) {
         long size = 0;
-for (MessageChange change : changes) {
-size += switch (change) {
-            case Send(StoredMessage message) -> message.size();
-            case Begin begin -> begin.deadLetter().size();
-            case Restore(StoredMessage message) -> message.size();
-            case Cancel _ -> 128;
-            case Consume _ -> 128;
-            case Require _ -> 128;
-            case Abandon(StoredMessage deadLetter) -> deadLetter.size();
-        };
-}
-return Math.clamp(size, 0, 1 << 30);
+        for (MessageChange change : changes) {
+            size += switch (change) {
+                case Send(StoredMessage message) -> message.size();
+                case Begin begin -> begin.deadLetter().size();
+                case Restore(StoredMessage message) -> message.size();
+                case Cancel _ -> 128;
+                case Consume _ -> 128;
+                case Require _ -> 128;
+                case Abandon(StoredMessage deadLetter) -> deadLetter.size();
+            };
+        }
+        return Math.clamp(size, 0, 1 << 30);
     }
 
     /** Stores a message, replacing any other in its slot. */

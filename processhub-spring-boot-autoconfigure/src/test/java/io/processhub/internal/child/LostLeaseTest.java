@@ -140,8 +140,7 @@ class LostLeaseTest {
         Claim claim = new Claim(new MemberId("m#1"), 1, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         this.lease.renew(this.clock.instant().plus(Duration.ofDays(1)));
         this.entity = new Incarnation(new Effect.StartChild(EntityKeys.spec(key), claim, EntityKeys.START_ID), host,
-                new PrewarmedBeans(this.types, checkpoints.bytes(), this.signals::add, host.monitor()),
-                (_) -> true);
+                new PrewarmedBeans(this.types, checkpoints.bytes(), this.signals::add, host.monitor()), (_) -> true);
         this.entity.start();
         return key;
     }

@@ -294,8 +294,11 @@ class ErasureSimulationTest {
         private boolean search(Consumer<List<MessageRow>> action) {
             advance();
             for (Section section : List.of(Section.DEAD, Section.PENDING, Section.DISCARDED)) {
-                action.accept(
-                        this.rows.values().stream().filter((row) -> row.section() == section).map(Row::listed).toList());
+                action.accept(this.rows.values()
+                    .stream()
+                    .filter((row) -> row.section() == section)
+                    .map(Row::listed)
+                    .toList());
                 afterRead();
             }
             return true;

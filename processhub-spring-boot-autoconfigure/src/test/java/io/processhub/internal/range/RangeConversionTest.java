@@ -63,8 +63,7 @@ class RangeConversionTest {
         };
         RangeConversion conversion = new RangeConversion(
                 new RangeRules(self.id(), view, () -> List.of(self), () -> false), (_) -> true, store, () -> true,
-                (_) -> CompletableFuture.completedFuture(view.apply(new ChildRecord(spec, 1, 2, claims, 1, 5))),
-                null);
+                (_) -> CompletableFuture.completedFuture(view.apply(new ChildRecord(spec, 1, 2, claims, 1, 5))), null);
 
         await().until(() -> !conversion.convert());
         assertThat(read).isEmpty();
