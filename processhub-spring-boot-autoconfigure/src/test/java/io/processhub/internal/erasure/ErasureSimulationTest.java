@@ -31,6 +31,7 @@ import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.store.StoredGroup;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.support.MemoryStateStore;
+import io.processhub.support.Seeds;
 import io.processhub.support.TestChildTypes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,7 @@ class ErasureSimulationTest {
 
     @Test
     void erasureIsCompleteAndFinalDespiteFaults() {
-        for (long seed = 0; seed < 100; seed++) {
+        Seeds.run(100, (seed) -> {
             Run run = new Run(seed);
             for (int i = 0; i < 3; i++) {
                 run.join();
@@ -64,13 +65,13 @@ class ErasureSimulationTest {
             }
             run.erase();
             assertThat(run.rows).as("the other group, seed %d", seed).hasSize(3);
-        }
+        });
     }
 
     @ParameterizedTest
     @EnumSource
     void deadLetterOfAWorkerWithoutAHoldIsErased(MissingHold cause) {
-        Run run = new Run(0);
+        Run run = new Run(Seeds.one());
         run.maxSteps = 0;
         run.send("erased");
         Run.Worker first = run.join();
@@ -96,7 +97,7 @@ class ErasureSimulationTest {
 
     @Test
     void lastMessageOfAnEntityThatDeletesItselfDuringTheSearchIsErased() {
-        Run run = new Run(0);
+        Run run = new Run(Seeds.one());
         ErasureSelector selector = ErasureSelector.ofPrefix("erased");
         run.duringSearch = () -> run.send("@entity/chat/erased", "other");
 
