@@ -54,6 +54,8 @@ final class MessageSearch {
 
     private final SqlExecutor executor;
 
+    private final SqlExecutor snapshots;
+
     private final String table;
 
     private final List<String> queues;
@@ -70,6 +72,7 @@ final class MessageSearch {
 
     MessageSearch(SqlExecutor executor, String table, String hubId) {
         this.executor = executor;
+        this.snapshots = executor.forLongWork();
         this.table = table;
         this.queues = SECTIONS.stream().map((section) -> TextDigest.hex(hubId, section.name())).toList();
     }
@@ -94,7 +97,7 @@ final class MessageSearch {
                 List<Lookup> batch = new ArrayList<>();
                 this.lookups.drainTo(batch);
                 try {
-                    withWindow((size) -> this.executor.execute((session) -> readSnapshot(session, batch, size)));
+                    withWindow((size) -> lookUp(batch, size));
                     batch.forEach(Lookup::complete);
                 }
                 catch (RuntimeException ex) {
@@ -105,15 +108,20 @@ final class MessageSearch {
         return lookup.result();
     }
 
-    private boolean readSnapshot(SqlSession session, List<Lookup> batch, int size) throws SQLException {
-        // The executor repeats this method after a conflict.
-        batch.forEach(Lookup::clear);
+    private void lookUp(List<Lookup> batch, int size) {
         Sql filter = filterOf(batch.stream().map((lookup) -> lookup.selector).toList());
-        List<MessageRow> all = readAtOnce(session, filter, size).orElse(null);
+        List<MessageRow> all = this.executor.execute((session) -> readAtOnce(session, filter, size)).orElse(null);
         if (all != null) {
             batch.forEach((lookup) -> lookup.add(all));
-            return true;
         }
+        else {
+            this.snapshots.execute((session) -> readSnapshot(session, batch, filter, size));
+        }
+    }
+
+    private boolean readSnapshot(SqlSession session, List<Lookup> batch, Sql filter, int size) throws SQLException {
+        // The executor repeats this method after a conflict.
+        batch.forEach(Lookup::clear);
         session.beginSnapshot();
         for (Section section : SECTIONS) {
             Position next = Position.START;

@@ -18,6 +18,8 @@ import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.jdbc.session.HubConnectionPool;
+import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.internal.transaction.CallTransaction;
 import io.processhub.support.H2Databases;
 import io.processhub.support.SmallSizes;
@@ -88,6 +90,11 @@ class LateWritesTest {
         tables.createForEntities(database);
         tables.createForTransactions(database);
         this.jdbc = new JdbcTemplate(database);
+        openStore(database);
+    }
+
+    private void openStore(DataSource database) {
+        DurableTables tables = new DurableTables(DurableTables.PREFIX);
         this.store = new JdbcTransactionalStore(database, tables, "hub", new JdbcTransactionalStore.Settings(
                 TestApplications.LONG, TestApplications.LONG, Duration.ofDays(1), InstantSource.system()));
         assertThat(this.store.checkInstalled()).isTrue();
@@ -102,7 +109,11 @@ class LateWritesTest {
             erasedCompensationStaysErased(send(prefix + "b", "b"));
             this.jdbc.update("delete from PROCESSHUB_MESSAGE");
         }
-        try (SmallSizes _ = SmallSizes.inJvm(Map.of("MessageSearch.PAGE", 10))) {
+        try (SmallSizes _ = SmallSizes.inJvm(Map.of("MessageSearch.PAGE", 10));
+                HubConnectionPool pool = new HubConnectionPool(database, new PrimaryServer(), () -> database,
+                        new HubConnectionPool.Settings(1, TestApplications.LONG, Duration.ofHours(1)))) {
+            // The write during the snapshot needs the pool's only connection.
+            openStore(pool);
             snapshotIncludesAMessageThatMovesBehindTheSearch();
         }
     }

@@ -48,6 +48,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     private static final Threads THREADS = Threads.virtual("processhub-connection");
 
+    /** The maximum number of round trips in a login. */
+    static final int LOGIN_TRIPS = 7;
+
     /** How many borrowers may pass one that no call waits for. */
     private static final int MAX_OVERTAKERS = 4;
 
@@ -149,6 +152,11 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
                 return borrow(true);
             }
         };
+    }
+
+    /** Return a source of connections like this pool's, which take no place in it. */
+    DataSource unpooled() {
+        return new Unpooled();
     }
 
     private Connection borrow(boolean background) throws SQLException {
@@ -305,7 +313,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         }));
         if (this.lateLogin.tryAcquire()) {
             try {
-                var _ = thread.join(this.settings.timeout().multipliedBy(6));
+                var _ = thread.join(this.settings.timeout().multipliedBy(LOGIN_TRIPS - 1L));
             }
             catch (InterruptedException ex) {
                 Thread.currentThread().interrupt();
@@ -406,6 +414,19 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     @Override
     public String toString() {
         return "the hub's own pool (processhub.durability.connections: " + this.settings.size() + ")";
+    }
+
+    private final class Unpooled extends DelegatingDataSource {
+
+        Unpooled() {
+            super(HubConnectionPool.this.driver);
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            return open().connection();
+        }
+
     }
 
     /** Returns a connection to the pool when it is closed. */

@@ -152,6 +152,17 @@ public final class SqlExecutor {
     }
 
     /**
+     * Return an executor for work of unlimited duration. If the hub opens its own
+     * connections, each operation opens an additional one, so that no call waits for it.
+     */
+    public SqlExecutor forLongWork() {
+        if (!(this.database instanceof HubConnectionPool pool)) {
+            return this;
+        }
+        return new SqlExecutor(pool.unpooled(), this.limit.multipliedBy(HubConnectionPool.LOGIN_TRIPS), this.workLimit);
+    }
+
+    /**
      * Run work in one transaction.
      * @throws NotStoredException if it failed and definitely changed nothing
      * @throws IllegalStateException if the outcome of the commit is unknown
