@@ -58,8 +58,9 @@ final class MessageEraser {
         this.foundPauses.clear();
         List<MessageRow> all = this.store.findInSnapshot(this.scope.selector(), this.scope::hasRow);
         if (all == null) {
-            pass.add(1);
             this.store.searchMessages(this.scope.selector(), (page) -> erase(page, workers, pass));
+            // A failed search must not count as a pass that has found only one row.
+            pass.add(1);
         }
         else if (!all.isEmpty()) {
             this.host.statements().run(() -> {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
@@ -108,7 +108,8 @@ final class MessageSearch {
         return lookup.result();
     }
 
-    private void lookUp(List<Lookup> batch, int size) {
+    /** Return whether no scan has to follow. */
+    private boolean lookUp(List<Lookup> batch, int size) {
         Sql filter = filterOf(batch.stream().map((lookup) -> lookup.selector).toList());
         List<MessageRow> all = this.executor.execute((session) -> readAtOnce(session, filter, size)).orElse(null);
         if (all != null) {
@@ -117,6 +118,7 @@ final class MessageSearch {
         else {
             this.snapshots.execute((session) -> readSnapshot(session, batch, filter, size));
         }
+        return batch.stream().allMatch(Lookup::isOpen);
     }
 
     private boolean readSnapshot(SqlSession session, List<Lookup> batch, Sql filter, int size) throws SQLException {
@@ -137,15 +139,23 @@ final class MessageSearch {
 
     private boolean scan(List<Search> searches) {
         Sql filter = filterOf(searches.stream().map((search) -> search.selector).toList());
-        withWindow((size) -> SECTIONS.forEach((section) -> scan(section, filter, size, searches)));
+        withWindow((size) -> {
+            SECTIONS.forEach((section) -> scan(section, filter, size, searches));
+            return true;
+        });
         return true;
     }
 
-    private void withWindow(IntConsumer scan) {
+    /**
+     * Run a search that returns whether it is complete. Only then does the window grow,
+     * or the scan after a snapshot would never get the smallest one.
+     */
+    private void withWindow(IntPredicate search) {
         int size = this.window;
         try {
-            scan.accept(size);
-            this.window = Math.min(2 * size, WINDOW.get());
+            if (search.test(size)) {
+                this.window = Math.min(2 * size, WINDOW.get());
+            }
         }
         catch (RuntimeException ex) {
             this.window = Math.max(size / 4, WINDOW.minimum());

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -132,7 +133,11 @@ class LateWritesTest {
 
         assertThat(found).extracting(MessageRow::id).containsExactly(moved.id());
         assertThat(this.store.messages().exists(moved)).isFalse();
+
+        Object search = ReflectionTestUtils.getField(this.store.erasure(), "search");
+        ReflectionTestUtils.setField(search, "window", 500);
         assertThat(this.store.erasure().findInSnapshot(ERASED, (_) -> true)).as("more than a page").isNull();
+        assertThat(ReflectionTestUtils.getField(search, "window")).as("window of the following scan").isEqualTo(500);
     }
 
     private void erasedMessageStaysErased(StoredMessage message) {

@@ -138,6 +138,10 @@ final class PostgresSession extends SqlSession {
     @Override
     public void beginSnapshot() throws SQLException {
         beginAt("repeatable read");
+        // This timeout of PostgreSQL 17 would end every search of a large table.
+        String unlimited = "case when current_setting('transaction_timeout', true) is not null then "
+                + set("transaction_timeout", "'0'") + " end";
+        this.pendingSettings += evaluate(List.of(unlimited)) + "; ";
     }
 
     private void beginAt(String isolation) throws SQLException {
