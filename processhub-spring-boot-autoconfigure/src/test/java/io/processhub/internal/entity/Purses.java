@@ -7,10 +7,12 @@ import io.processhub.ChildContext;
 import io.processhub.HubEntity;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
+import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.support.TestApplications;
 import io.processhub.test.TestClock;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -40,6 +42,9 @@ final class Purses {
         void addBonusAfter(Duration delay);
 
         void reject() throws Rejected;
+
+        /** Delete the entity, and return its last amount. */
+        int close();
 
     }
 
@@ -79,9 +84,19 @@ final class Purses {
 
         private final ChildContext<Void> child;
 
-        Money(State<Integer> sum, ChildContext<Void> child) {
+        private final ObjectProvider<ProcessHubTemplate> hub;
+
+        Money(State<Integer> sum, ChildContext<Void> child, ObjectProvider<ProcessHubTemplate> hub) {
             super(sum);
             this.child = child;
+            this.hub = hub;
+        }
+
+        @Override
+        public int close() {
+            int amount = add(0);
+            this.hub.getObject().deleteEntity(MoneyApi.class, this.child.entityId()).join();
+            return amount;
         }
 
         @Override
@@ -104,8 +119,8 @@ final class Purses {
     @HubEntity("wallet")
     static class Wallet extends Money {
 
-        Wallet(State<Integer> sum, ChildContext<Void> child) {
-            super(sum, child);
+        Wallet(State<Integer> sum, ChildContext<Void> child, ObjectProvider<ProcessHubTemplate> hub) {
+            super(sum, child, hub);
         }
 
     }
@@ -113,8 +128,8 @@ final class Purses {
     @HubEntity("purse")
     static class Purse extends Money {
 
-        Purse(State<Integer> sum, ChildContext<Void> child) {
-            super(sum, child);
+        Purse(State<Integer> sum, ChildContext<Void> child, ObjectProvider<ProcessHubTemplate> hub) {
+            super(sum, child, hub);
         }
 
     }
