@@ -99,20 +99,18 @@ public final class Rehearsal implements BeanFactoryPostProcessor {
         long begin = Time.nanos();
         try (RehearsalCluster cluster = new RehearsalCluster(this.autoConfiguration,
                 RehearsalProperties.of(this.environment))) {
-            cluster.join();
-            cluster.join();
+            // After the crash and the leave, two members must remain for a quorum.
+            cluster.join(3);
             begin("starts");
             cluster.startChildren();
             begin("calls");
             cluster.callChildren();
             begin("join");
-            cluster.join();
+            cluster.join(1);
             begin("takeover");
             cluster.killOldest();
             cluster.callChildren();
             begin("leave");
-            // The remaining members need a third one to keep their quorum.
-            cluster.join();
             cluster.stopOldest();
             this.result.complete(Time.since(begin));
         }

@@ -64,7 +64,18 @@ final class RehearsalCluster implements AutoCloseable {
         this.properties = Map.copyOf(properties);
     }
 
-    void join() throws InterruptedException {
+    /** Add members together, because each must wait for a lease before it votes. */
+    void join(int count) throws InterruptedException {
+        for (int i = 0; i < count; i++) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            startMember();
+        }
+        awaitStable();
+    }
+
+    private void startMember() {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         context.setEnvironment(new EmptyEnvironment());
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("rehearsal", this.properties));
@@ -76,7 +87,6 @@ final class RehearsalCluster implements AutoCloseable {
         context.refresh();
         this.started.add(context);
         this.running.add(context);
-        awaitStable();
     }
 
     private HazelcastInstance startNode(Config config) {

@@ -47,8 +47,9 @@ final class RehearsalProperties {
         });
         properties.put("processhub.migration.cold-swap.handover", hub.migration().coldSwap().handover());
         properties.put("processhub.migration.hot-swap.handover", hub.migration().hotSwap().handover());
-        // The children are bound to no member, and their state needs a single writer.
-        properties.put("processhub.distribution.guided.fallback", "true");
+        // Guided children would not move to a joining member.
+        properties.remove("processhub.distribution.strategy", DistributionProperties.GUIDED);
+        // The children's state needs a single writer.
         properties.put("processhub.redundancy.replication.model", "active-passive");
         if (hub.partitionTolerance().initialMapQuorum() > 0) {
             // A majority uses leases and grants too, and needs no database or fixed size.
