@@ -69,7 +69,7 @@ public final class Rehearsal implements BeanFactoryPostProcessor {
 
     private void runWithin(Duration timeout) {
         long begin = Time.nanos();
-        Thread thread = Threads.platform("processhub-rehearsal").start(this::run);
+        Thread thread = Threads.platform("processhub-rehearsal").start(() -> run(timeout));
         try {
             try {
                 // Reserve a tenth of the time for stopping the members.
@@ -95,21 +95,21 @@ public final class Rehearsal implements BeanFactoryPostProcessor {
         }
     }
 
-    private void run() {
+    private void run(Duration timeout) {
         long begin = Time.nanos();
         try (RehearsalCluster cluster = new RehearsalCluster(this.autoConfiguration,
                 RehearsalProperties.of(this.environment))) {
             // After the crash and the leave, two members must remain for a quorum.
             cluster.join(3);
             begin("starts");
-            cluster.startChildren();
+            cluster.startChildren(timeout.dividedBy(15));
             begin("calls");
-            cluster.callChildren();
+            cluster.callChildren(timeout.dividedBy(20));
             begin("join");
             cluster.join(1);
             begin("takeover");
             cluster.killOldest();
-            cluster.callChildren();
+            cluster.callChildren(timeout.dividedBy(60));
             begin("leave");
             cluster.stopOldest();
             this.result.complete(Time.since(begin));

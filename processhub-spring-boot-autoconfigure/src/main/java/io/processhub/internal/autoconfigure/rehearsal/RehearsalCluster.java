@@ -23,6 +23,7 @@ import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.hazelcast.MemberCustomizer;
 import io.processhub.internal.hazelcast.bridge.MemberLauncher;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
+import io.processhub.internal.time.Time;
 
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -41,7 +42,7 @@ final class RehearsalCluster implements AutoCloseable {
     /** The JVM profiles a method only after a few hundred invocations. */
     private static final int CHILDREN = 2000;
 
-    private static final int CALLS = 500;
+    private static final int BATCH = 500;
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
@@ -112,16 +113,24 @@ final class RehearsalCluster implements AutoCloseable {
         return node;
     }
 
-    void startChildren() throws InterruptedException, ExecutionException {
-        List<ChildSpec> specs = IntStream.range(0, CHILDREN)
-            .mapToObj((i) -> ChildSpec.of("child-" + i, RehearsalChild.TYPE, new RehearsalChild.Amount(i)))
-            .toList();
-        hubs().getFirst().startAll(specs, StartOptions.defaults().timeout(REQUEST_TIMEOUT)).get().orThrow();
+    /** Start fewer children on a slow machine, which also shortens the later steps. */
+    void startChildren(Duration budget) throws InterruptedException, ExecutionException {
+        long end = Time.after(budget);
+        int count = 0;
+        do {
+            List<ChildSpec> specs = IntStream.range(count, count + BATCH)
+                .mapToObj((i) -> ChildSpec.of("child-" + i, RehearsalChild.TYPE, new RehearsalChild.Amount(i)))
+                .toList();
+            hubs().getFirst().startAll(specs, StartOptions.defaults().timeout(REQUEST_TIMEOUT)).get().orThrow();
+            count += BATCH;
+        }
+        while (count < CHILDREN && !Time.hasPassed(end));
     }
 
-    void callChildren() {
+    void callChildren(Duration budget) {
+        long end = Time.after(budget);
         ProcessHubTemplate hub = hubs().getFirst();
-        for (int i = 0; i < CALLS; i++) {
+        for (int i = 0; i < BATCH && !Time.hasPassed(end); i++) {
             hub.client(RehearsalChild.Api.class, "child-" + i, REQUEST_TIMEOUT).add(1);
         }
     }

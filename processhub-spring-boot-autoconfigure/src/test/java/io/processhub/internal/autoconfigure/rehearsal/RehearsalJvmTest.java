@@ -41,7 +41,7 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests training runs of an application that reports the calls to its beans. */
-@Tag("long")
+@Tag("extended")
 class RehearsalJvmTest {
 
     private static final String CALLED = "Called bean: ";
@@ -74,6 +74,7 @@ class RehearsalJvmTest {
         }
     }
 
+    @Tag("long")
     @Test
     void finishesUnderOtherStrategies() throws Exception {
         assertThat(train(ENOUGH_SECONDS, "processhub.distribution.strategy=guided",
@@ -82,6 +83,7 @@ class RehearsalJvmTest {
             .contains("Rehearsed");
     }
 
+    @Tag("long")
     @Test
     void aTimeoutOnlyLogsAWarning() throws Exception {
         assertThat(train(1, "processhub.cluster.join.mode=single"))
