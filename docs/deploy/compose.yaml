@@ -9,7 +9,7 @@ services:
         JAR: sample-app-0.1.0-SNAPSHOT.jar
         # The sample trains on its embedded database, with a quorum as under the preset.
         TRAINING_ARGS: --sample.directory=/tmp/training --processhub.partition-tolerance.strategy=majority-quorum
-    command: java -XX:AOTCache=app.aot -XX:+ExitOnOutOfMemoryError -XX:MaxRAMPercentage=60 -jar app.jar
+    command: java -XX:AOTCache=app.aot -Xms128m -XX:+ExitOnOutOfMemoryError -XX:MaxRAMPercentage=60 -jar app.jar
     deploy: {replicas: 3}
     environment:
       PROCESSHUB_PRESET: database

@@ -9,6 +9,8 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 
 import io.processhub.support.TestJvm;
@@ -51,7 +53,8 @@ final class AotCache {
         Path cache = folder.resolve("sample.aot");
         try (TestJvm training = TenantDeployment.productionJvm(SampleApplication.class)
             .classPath(CLASS_PATH)
-            .options("-XX:AOTCacheOutput=" + cache, "-Dspring.context.exit=onRefresh")
+            .options("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching", "-XX:AOTCacheOutput=" + cache,
+                    "-Dspring.context.exit=onRefresh")
             .start("server.port=0", "sample.directory=" + folder.resolve("data"),
                     "processhub.cluster.port=" + FreePorts.first(10),
                     "processhub.partition-tolerance.strategy=majority-quorum")) {
@@ -59,9 +62,27 @@ final class AotCache {
             assertThat(training.exitCode()).withFailMessage(training::ending).isZero();
             training.log().lines().filter((line) -> line.contains("Rehearsal")).forEach(System.out::println);
         }
+        assertLoadsInSmallContainer(cache);
         return () -> TenantDeployment.productionJvm(main)
             .classPath(CLASS_PATH)
             .options("-XX:AOTCache=" + cache, "-XX:AOTMode=on");
+    }
+
+    /** A small container has the serial collector, and a tiny initial heap by default. */
+    private static void assertLoadsInSmallContainer(Path cache) throws IOException {
+        String[] flags = Pattern.compile("(?<= )-X\\S+")
+            .matcher(Files.readString(Path.of("../docs/deploy/compose.yaml")))
+            .results()
+            .map(MatchResult::group)
+            .toArray(String[]::new);
+        try (TestJvm jvm = TestJvm.of(SampleApplication.class)
+            .untuned()
+            .classPath(CLASS_PATH)
+            .options(flags)
+            .options("-XX:MaxRAM=512m", "-XX:+UseSerialGC", "-XX:AOTCache=" + cache, "-XX:AOTMode=on", "--dry-run")
+            .start()) {
+            assertThat(jvm.exitCode()).withFailMessage(jvm::ending).isZero();
+        }
     }
 
     private static TestJvm.Builder jvm(Class<?> main, List<String> classPath) {

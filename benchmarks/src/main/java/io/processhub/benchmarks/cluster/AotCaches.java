@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,13 +51,15 @@ final class AotCaches {
     private static Path train(Settings settings, Subject subject) throws IOException {
         System.out.println("Training the AOT cache of " + subject.name());
         Path cache = temporaryFile("member.aot");
-        String output = "-XX:AOTCacheOutput=" + cache;
+        List<String> flags = new ArrayList<>(
+                List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching", "-XX:AOTCacheOutput=" + cache));
         try (BenchCluster cluster = new BenchCluster(settings, subject.withoutCache())) {
             if (subject.isHub()) {
-                cluster.launchWith(List.of(output, "-Dspring.context.exit=onRefresh")).finish();
+                flags.add("-Dspring.context.exit=onRefresh");
+                cluster.launchWith(flags).finish();
             }
             else {
-                cluster.add(List.of(cluster.launchWith(List.of(output))));
+                cluster.add(List.of(cluster.launchWith(flags)));
                 cluster.add(2);
                 runPhases(cluster);
                 cluster.first().finish();

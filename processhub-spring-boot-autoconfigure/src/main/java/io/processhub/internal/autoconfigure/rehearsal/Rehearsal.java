@@ -23,8 +23,11 @@ import org.springframework.core.env.Environment;
  */
 public final class Rehearsal implements BeanFactoryPostProcessor {
 
-    /** The timeout, for tests and benchmarks. Zero skips the rehearsal. */
+    /** The property with the timeout. Zero skips the rehearsal. */
     static final String SECONDS = "io.processhub.rehearsal-seconds";
+
+    /** Running out of memory could end the training run. The members need about 50 MB. */
+    private static final long MIN_HEAP_MB = 100;
 
     private static final Logger log = EscapingLogger.of(Rehearsal.class);
 
@@ -47,6 +50,12 @@ public final class Rehearsal implements BeanFactoryPostProcessor {
         if (!timeout.isPositive()) {
             return;
         }
+        if (Runtime.getRuntime().maxMemory() < MIN_HEAP_MB << 20) {
+            log.warn(
+                    "The rehearsal is skipped, because it needs more than {} MB of heap. The cache will be less effective.",
+                    MIN_HEAP_MB);
+            return;
+        }
         log.info("Training run: rehearsing with temporary members on loopback, for up to {} s.", timeout.toSeconds());
         if (log.isDebugEnabled()) {
             runWithin(timeout);
@@ -58,11 +67,12 @@ public final class Rehearsal implements BeanFactoryPostProcessor {
         if (this.result.isCompletedExceptionally()) {
             log.warn(
                     "The rehearsal did not finish its {}: {}. The training run continues, but its cache may be less"
-                            + " effective. For details, set logging.level.{} to debug.",
-                    this.step, this.result.exceptionNow().toString(), Rehearsal.class.getPackageName());
+                            + " effective. Ignore any further messages from its temporary members. Set {} to allow more"
+                            + " time, or logging.level.{} to debug for details.",
+                    this.step, this.result.exceptionNow().toString(), SECONDS, Rehearsal.class.getPackageName());
         }
         else {
-            log.info("Rehearsed starts, calls, a join, a takeover and a leave in {} ms.",
+            log.info("Rehearsed starts, calls, a takeover, a join and a leave in {} ms.",
                     this.result.resultNow().toMillis());
         }
     }
@@ -99,17 +109,17 @@ public final class Rehearsal implements BeanFactoryPostProcessor {
         long begin = Time.nanos();
         try (RehearsalCluster cluster = new RehearsalCluster(this.autoConfiguration,
                 RehearsalProperties.of(this.environment))) {
-            // After the crash and the leave, two members must remain for a quorum.
             cluster.join(3);
             begin("starts");
             cluster.startChildren(timeout.dividedBy(15));
             begin("calls");
             cluster.callChildren(timeout.dividedBy(20));
-            begin("join");
-            cluster.join(1);
+            // The takeover matters most if the time runs out.
             begin("takeover");
             cluster.killOldest();
             cluster.callChildren(timeout.dividedBy(60));
+            begin("join");
+            cluster.join(1);
             begin("leave");
             cluster.stopOldest();
             this.result.complete(Time.since(begin));

@@ -23,6 +23,7 @@ import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.hazelcast.MemberCustomizer;
 import io.processhub.internal.hazelcast.bridge.MemberLauncher;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
+import io.processhub.internal.logging.LogMuting;
 import io.processhub.internal.time.Time;
 
 import org.springframework.context.ConfigurableApplicationContext;
@@ -77,7 +78,7 @@ final class RehearsalCluster implements AutoCloseable {
     }
 
     private void startMember() {
-        AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+        AnnotationConfigApplicationContext context = new TemporaryContext();
         context.setEnvironment(new EmptyEnvironment());
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("rehearsal", this.properties));
         context.registerBean(AbstractApplicationContext.LIFECYCLE_PROCESSOR_BEAN_NAME, StartingProcessor.class,
@@ -85,7 +86,8 @@ final class RehearsalCluster implements AutoCloseable {
         HazelcastMember.Starter starter = this::startNode;
         context.getBeanFactory().registerSingleton("starter", starter);
         context.register(RehearsalChild.class, this.autoConfiguration);
-        context.refresh();
+        // After a timeout, Spring's warning would look like a failure of the application.
+        LogMuting.run(TemporaryContext.class.getName(), context::refresh);
         this.started.add(context);
         this.running.add(context);
     }
@@ -176,6 +178,11 @@ final class RehearsalCluster implements AutoCloseable {
     public void close() {
         this.nodes.forEach((node) -> node.getLifecycleService().terminate());
         this.started.forEach(ConfigurableApplicationContext::close);
+    }
+
+    /** Has a logger of its own. */
+    private static final class TemporaryContext extends AnnotationConfigApplicationContext {
+
     }
 
     private static final class EmptyEnvironment extends AbstractEnvironment {

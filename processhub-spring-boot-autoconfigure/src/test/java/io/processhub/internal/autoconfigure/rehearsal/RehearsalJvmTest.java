@@ -90,6 +90,17 @@ class RehearsalJvmTest {
             .containsPattern("WARN.*The rehearsal did not finish.*TimeoutException");
     }
 
+    @Tag("long")
+    @Test
+    void aSmallHeapOnlyLogsAWarning() throws Exception {
+        try (TestJvm jvm = TestJvm.of(Application.class)
+            .options("-Xms48m", "-Xmx48m", "-XX:+ExitOnOutOfMemoryError", "-Dspring.context.exit=onRefresh")
+            .start("spring.main.web-application-type=none", "test.recording=" + recording(0))) {
+            assertThat(jvm.exitCode()).withFailMessage(jvm::ending).isZero();
+            assertThat(jvm.log()).containsPattern("WARN.*The rehearsal is skipped");
+        }
+    }
+
     /** Pass system properties, because an ordinary nested context would inherit them. */
     private String train(int seconds, String... properties) throws IOException {
         try (TestJvm jvm = TestJvm.of(Application.class)
