@@ -83,6 +83,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         if (bean instanceof ConfigurableTransactionManager manager && bean instanceof PlatformTransactionManager) {
             // The application may have set an immutable collection.
             List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+            listeners.addFirst(new StatementReporter());
             listeners.add(new Listener(manager));
             manager.setTransactionExecutionListeners(listeners);
         }
@@ -103,6 +104,21 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         long duration(long now) {
             return Math.min(now - this.since,
                     (this.background != null) ? this.background.sinceWait(now) : Long.MAX_VALUE);
+        }
+
+    }
+
+    /**
+     * Precedes the application's listeners, which could otherwise retain the connection
+     * holder that it replaces.
+     */
+    private static final class StatementReporter implements TransactionExecutionListener {
+
+        @Override
+        public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (failure == null && transaction.isNewTransaction()) {
+                TransactionConnection.reportStatements(transaction);
+            }
         }
 
     }
@@ -193,9 +209,6 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
             try {
-                if (failure == null && transaction.isNewTransaction()) {
-                    TransactionConnection.reportStatements(transaction);
-                }
                 join(transaction, failure);
             }
             finally {

@@ -4,7 +4,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 import javax.sql.DataSource;
 
@@ -16,9 +18,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -117,6 +122,21 @@ class ReceiverConnectionTest {
         assertThat(TransactionSynchronizationManager.hasResource(this.unpooled)).isFalse();
     }
 
+    @Test
+    void holderThatAListenerHasCapturedControlsTheTransaction() {
+        beginMessage(null);
+        DataSource source = this.unpooled;
+        AtomicReference<ConnectionHolder> captured = new AtomicReference<>();
+        TransactionExecutionListener listener = new TransactionExecutionListener() {
+            @Override
+            public void afterBegin(TransactionExecution transaction, Throwable failure) {
+                captured.set((ConnectionHolder) TransactionSynchronizationManager.getResource(source));
+            }
+        };
+        assertThatExceptionOfType(UnexpectedRollbackException.class)
+            .isThrownBy(() -> inTransaction(source, (_) -> captured.get().setRollbackOnly(), listener));
+    }
+
     private void beginMessage(Duration timeout) {
         this.deadline = new ExecutionMonitor(ExecutionSettings.DEFAULT).interruptAfter(timeout, () -> false);
         this.outer.withTimeout(this.deadline).bind();
@@ -127,8 +147,10 @@ class ReceiverConnectionTest {
         assertThat(Thread.currentThread().isInterrupted()).isTrue();
     }
 
-    private static void inTransaction(DataSource source, ThrowingConsumer<TransactionStatus> work) {
+    private static void inTransaction(DataSource source, ThrowingConsumer<TransactionStatus> work,
+            TransactionExecutionListener... listeners) {
         DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
+        manager.setTransactionExecutionListeners(List.of(listeners));
         new TransactionManagerObserver(() -> null, () -> Duration.ofMinutes(1)).postProcessAfterInitialization(manager,
                 "manager");
         new TransactionTemplate(manager).executeWithoutResult(work);
