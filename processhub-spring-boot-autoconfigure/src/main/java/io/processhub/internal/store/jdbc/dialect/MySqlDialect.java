@@ -379,8 +379,20 @@ class MySqlDialect implements Dialect {
 
         private void beginAt(String isolation) throws SQLException {
             setIdleTime(idleTimeBeforeCommit(timeout()));
+            responded();
             super.begin();
+            responded();
             Sql.execute(connection(), "set transaction isolation level " + isolation);
+            responded();
+        }
+
+        /** Unlike other drivers, these send each change of the auto-commit mode. */
+        @Override
+        void endTransaction() throws SQLException {
+            connection().rollback();
+            responded();
+            connection().setAutoCommit(true);
+            responded();
         }
 
         @Override

@@ -111,6 +111,11 @@ public class SqlSession {
         this.onResponse = task;
     }
 
+    /** Report a round trip, so that the next one has a whole timeout. */
+    final void responded() {
+        this.onResponse.run();
+    }
+
     boolean isInTransaction() {
         return this.inTransaction;
     }
@@ -193,7 +198,7 @@ public class SqlSession {
 
     private int execute(Sql sql, @Nullable RowReader<?> reader) throws SQLException {
         int count = send((this.qualifier != null) ? this.qualifier.apply(sql.text()) : sql.text(), sql, reader);
-        this.onResponse.run();
+        responded();
         if (shortensIdleTime() && this.idleLimit != null) {
             this.idleLimit = new IdleLimit(this.timeout, "processhub.durability.time-limit", Time.nanos());
         }
@@ -340,19 +345,23 @@ public class SqlSession {
             checkCommit();
             return 0;
         });
-        this.onResponse.run();
+        responded();
     }
 
     /** Roll back what is not committed, and restore the settings of the connection. */
     public void reset() throws SQLException {
         if (this.inTransaction) {
-            this.connection.rollback();
-            this.connection.setAutoCommit(true);
+            endTransaction();
             restoreIdleTime();
         }
         if (this.ownIsolation != null) {
             this.connection.setTransactionIsolation(this.ownIsolation);
         }
+    }
+
+    void endTransaction() throws SQLException {
+        this.connection.rollback();
+        this.connection.setAutoCommit(true);
     }
 
 }

@@ -416,7 +416,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         return "the hub's own pool (processhub.durability.connections: " + this.settings.size() + ")";
     }
 
-    private final class Unpooled extends DelegatingDataSource {
+    final class Unpooled extends DelegatingDataSource {
 
         Unpooled() {
             super(HubConnectionPool.this.driver);
@@ -425,6 +425,11 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         @Override
         public Connection getConnection() throws SQLException {
             return open().connection();
+        }
+
+        @Override
+        public String toString() {
+            return "the driver, in addition to " + HubConnectionPool.this;
         }
 
     }

@@ -299,15 +299,19 @@ public final class SqlExecutor {
         return Math.clamp(3 * this.commitTime, this.limit.toNanos() / 10, this.limit.toNanos() / 2);
     }
 
+    private boolean isForLongWork() {
+        return this.database instanceof HubConnectionPool.Unpooled;
+    }
+
     private String poolName() {
         // The description of another DataSource may contain a password.
-        return (this.database instanceof HubConnectionPool || this.database instanceof SharedPool)
+        return (this.database instanceof HubConnectionPool || this.database instanceof SharedPool || isForLongWork())
                 ? this.database.toString() : this.database.getClass().getName();
     }
 
     /** A separate timeout for the work cannot be configured. */
     private String workLimitProperty() {
-        return this.workLimit.equals(this.limit) ? " (processhub.durability.time-limit)" : "";
+        return (this.workLimit.equals(this.limit) || isForLongWork()) ? " (processhub.durability.time-limit)" : "";
     }
 
     private String describe(Throwable failure) {
