@@ -111,7 +111,7 @@ public final class Rehearsal implements BeanFactoryPostProcessor {
                 RehearsalProperties.of(this.environment))) {
             cluster.join(3);
             begin("starts");
-            cluster.startChildren(timeout.dividedBy(15));
+            cluster.startChildren(timeout.dividedBy(8));
             begin("calls");
             cluster.callChildren(timeout.dividedBy(20));
             // The takeover matters most if the time runs out.

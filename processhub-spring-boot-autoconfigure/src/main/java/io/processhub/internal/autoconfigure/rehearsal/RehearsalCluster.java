@@ -40,8 +40,8 @@ import org.springframework.core.env.MapPropertySource;
  */
 final class RehearsalCluster implements AutoCloseable {
 
-    /** The JVM profiles a method only after a few hundred invocations. */
-    private static final int CHILDREN = 2000;
+    /** The JVM optimizes a method only after several thousand invocations. */
+    private static final int CHILDREN = 12_000;
 
     private static final int BATCH = 500;
 
@@ -120,11 +120,11 @@ final class RehearsalCluster implements AutoCloseable {
         long end = Time.after(budget);
         int count = 0;
         do {
-            List<ChildSpec> specs = IntStream.range(count, count + BATCH)
-                .mapToObj((i) -> ChildSpec.of("child-" + i, RehearsalChild.TYPE, new RehearsalChild.Amount(i)))
+            List<ChildSpec> specs = IntStream.range(count, Math.clamp(2L * count, BATCH, CHILDREN))
+                .mapToObj(RehearsalChild::spec)
                 .toList();
             hubs().getFirst().startAll(specs, StartOptions.defaults().timeout(REQUEST_TIMEOUT)).get().orThrow();
-            count += BATCH;
+            count += specs.size();
         }
         while (count < CHILDREN && !Time.hasPassed(end));
     }
