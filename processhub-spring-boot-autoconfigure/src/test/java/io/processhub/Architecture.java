@@ -140,8 +140,6 @@ final class Architecture {
         table.replaceAll((_, used) -> used.contains("runtime") ? with(used, "logging") : used);
         table.replaceAll((name, used) -> Set.of("", "time", "size").contains(name) ? used : with(used, "time", "size"));
         table.put("autoconfigure.properties", List.copyOf(table.keySet()));
-        table.put("autoconfigure.rehearsal",
-                List.of("", "time", "logging", "runtime", "hazelcast", "hazelcast.bridge", "autoconfigure.properties"));
         table.put("autoconfigure", List.copyOf(table.keySet()));
         table.put("test", List.copyOf(table.keySet()));
         return table;

@@ -60,7 +60,6 @@ final class AotCache {
                     "processhub.partition-tolerance.strategy=majority-quorum")) {
             await().atMost(Duration.ofMinutes(5)).until(() -> !training.isAlive());
             assertThat(training.exitCode()).withFailMessage(training::ending).isZero();
-            training.log().lines().filter((line) -> line.contains("Rehearsal")).forEach(System.out::println);
         }
         assertLoadsInSmallContainer(cache);
         return () -> TenantDeployment.productionJvm(main)
@@ -126,8 +125,6 @@ final class AotCache {
     private static void train(List<String> classPath) throws IOException {
         try (TestJvm training = jvm(SampleApplication.class, classPath)
             .options("-XX:AOTCacheOutput=" + CACHE, "-Dspring.context.exit=onRefresh")
-            // This cache only has to shorten the startup.
-            .options("-Dio.processhub.rehearsal-seconds=0")
             .start("server.port=0", "sample.directory=" + FOLDER.resolve("data"),
                     "processhub.cluster.port=" + FreePorts.first(10))) {
             assertThat(training.exitCode()).withFailMessage(training::ending).isZero();

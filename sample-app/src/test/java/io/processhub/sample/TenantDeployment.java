@@ -72,7 +72,7 @@ final class TenantDeployment extends Platform {
         this.jvms = () -> AotCache.jvm(TenantInstance.class);
     }
 
-    /** Use production JVMs with the AOT cache of a full training run. */
+    /** Use production JVMs with the AOT cache of the documented training run. */
     void useTrainedJvms() throws IOException {
         this.jvms = AotCache.trainForProduction(TenantInstance.class);
     }

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.function.Function;
 
 import io.processhub.ProcessHubTemplate;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.coordination.HubSettings;
 import io.processhub.hazelcast.MapQuorum;
 import io.processhub.internal.autoconfigure.properties.DurabilityProperties.Store;
@@ -17,12 +16,10 @@ import io.processhub.internal.autoconfigure.properties.HubPropertyNameValidator;
 import io.processhub.internal.autoconfigure.properties.HubScopedProperties;
 import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.autoconfigure.properties.StaticChildren;
-import io.processhub.internal.autoconfigure.rehearsal.Rehearsal;
 import io.processhub.internal.event.EventRelay;
 import io.processhub.internal.event.Hooks;
 import io.processhub.internal.hazelcast.OtherClusterDetector;
 import io.processhub.internal.hazelcast.SingleWriterCheck;
-import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.hub.HubConfigSummary;
 import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.internal.hub.HubParts;
@@ -88,10 +85,6 @@ public final class HubRegistrar implements BeanRegistrar {
                     "{} reads the SecurityContextHolder, which is empty on WebFlux unless the application fills it. Calls"
                             + " then have no user, so all users share their idempotency keys. Include the user in each key.",
                     AUTHENTICATION);
-        }
-        if (TrainingRun.isActive()) {
-            registry.registerBean("processHubRehearsal", Rehearsal.class,
-                    (spec) -> spec.supplier((_) -> new Rehearsal(environment, ProcessHubAutoConfiguration.class)));
         }
         List<String> names = HubNames.of(environment);
         if (names.isEmpty()) {

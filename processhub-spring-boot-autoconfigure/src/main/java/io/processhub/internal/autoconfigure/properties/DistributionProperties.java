@@ -31,7 +31,7 @@ public record DistributionProperties(@DefaultValue(DistributionProperties.CONSIS
 
     static final String BOUNDED_LOAD = "bounded-load";
 
-    public static final String GUIDED = "guided";
+    static final String GUIDED = "guided";
 
     static final String LOAD_BALANCER = "load-balancer";
 

@@ -1,9 +1,11 @@
-package io.processhub.internal.autoconfigure.rehearsal;
+package io.processhub.internal.autoconfigure;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +24,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.StateSerializer;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.support.PreviousRelease;
 import io.processhub.support.TestJvm;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
@@ -42,11 +45,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests training runs of an application that reports the calls to its beans. */
 @Tag("extended")
-class RehearsalJvmTest {
+class TrainingIsolationJvmTest {
 
     private static final String CALLED = "Called bean: ";
-
-    private static final int ENOUGH_SECONDS = 100;
 
     @TempDir
     Path directory;
@@ -59,14 +60,12 @@ class RehearsalJvmTest {
                     "processhub.partition-tolerance.strategy=majority-quorum",
                     "processhub.cluster.join.members=127.0.0.1:" + peer.socket().getLocalPort() };
 
-            String without = train(0, properties);
-            String with = train(ENOUGH_SECONDS, properties);
-
-            assertThat(without).doesNotContain("rehearsing");
-            assertThat(with).contains("Rehearsed").doesNotContain("ERROR");
-            assertThat(calls(with)).isNotEmpty().isEqualTo(calls(without));
+            String released = train(PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("1193e669")),
+                    "released.jfr", properties);
+            String current = train(TestJvm.classPath(), "current.jfr", properties);
+            assertThat(calls(current)).isNotEmpty().isSubsetOf(calls(released));
             assertThat(peer.accept()).as("connection to the application's cluster").isNull();
-            assertThat(RecordingFile.readAllEvents(recording(ENOUGH_SECONDS))
+            assertThat(RecordingFile.readAllEvents(this.directory.resolve("current.jfr"))
                 .stream()
                 .filter((event) -> event.getEventType().getName().startsWith("jdk.Socket"))
                 .map((event) -> event.getString("address"))
@@ -74,47 +73,15 @@ class RehearsalJvmTest {
         }
     }
 
-    @Tag("long")
-    @Test
-    void finishesUnderOtherStrategies() throws Exception {
-        assertThat(train(ENOUGH_SECONDS, "processhub.distribution.strategy=guided",
-                "processhub.redundancy.strategy=replication", "processhub.migration.strategy=hot-swap",
-                "processhub.synchronization.strategy=gossip", "processhub.cluster.join.mode=single"))
-            .contains("Rehearsed");
-    }
-
-    @Tag("long")
-    @Test
-    void aTimeoutOnlyLogsAWarning() throws Exception {
-        assertThat(train(1, "processhub.cluster.join.mode=single"))
-            .containsPattern("WARN.*The rehearsal did not finish.*TimeoutException");
-    }
-
-    @Tag("long")
-    @Test
-    void aSmallHeapOnlyLogsAWarning() throws Exception {
+    private String train(List<String> classPath, String recording, String... properties) throws IOException {
         try (TestJvm jvm = TestJvm.of(Application.class)
-            .options("-Xms48m", "-Xmx48m", "-XX:+ExitOnOutOfMemoryError", "-Dspring.context.exit=onRefresh")
-            .start("spring.main.web-application-type=none", "test.recording=" + recording(0))) {
-            assertThat(jvm.exitCode()).withFailMessage(jvm::ending).isZero();
-            assertThat(jvm.log()).containsPattern("WARN.*The rehearsal is skipped");
-        }
-    }
-
-    /** Pass system properties, because an ordinary nested context would inherit them. */
-    private String train(int seconds, String... properties) throws IOException {
-        try (TestJvm jvm = TestJvm.of(Application.class)
-            .options("-Xmx512m", "-Dspring.context.exit=onRefresh", "-D" + Rehearsal.SECONDS + "=" + seconds)
-            .options(Stream.of(properties).map("-D"::concat).toArray(String[]::new))
-            .start("spring.main.web-application-type=none", "logging.level.io.processhub=info",
-                    "test.recording=" + recording(seconds))) {
+            .classPath(classPath)
+            .options("-Dspring.context.exit=onRefresh", "-Dspring.main.web-application-type=none",
+                    "-Dtest.recording=" + this.directory.resolve(recording))
+            .start(properties)) {
             assertThat(jvm.exitCode()).withFailMessage(jvm::ending).isZero();
             return jvm.log();
         }
-    }
-
-    private Path recording(int seconds) {
-        return this.directory.resolve(seconds + ".jfr");
     }
 
     private static List<String> calls(String log) {
@@ -126,10 +93,16 @@ class RehearsalJvmTest {
 
         private static final Recording sockets = new Recording();
 
-        static void main(String[] arguments) {
+        static void main(String[] arguments) throws IOException {
             sockets.enable("jdk.SocketWrite").withoutThreshold().withoutStackTrace();
             sockets.enable("jdk.SocketRead").withoutThreshold().withoutStackTrace();
             sockets.start();
+            // This write shows that the recording works.
+            InetAddress loopback = InetAddress.getLoopbackAddress();
+            try (ServerSocket server = new ServerSocket(0, 1, loopback);
+                    Socket client = new Socket(loopback, server.getLocalPort())) {
+                client.getOutputStream().write(1);
+            }
             SpringApplication.run(Application.class, arguments);
         }
 
