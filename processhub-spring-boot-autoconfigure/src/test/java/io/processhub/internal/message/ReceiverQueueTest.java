@@ -80,6 +80,17 @@ class ReceiverQueueTest {
     }
 
     @Test
+    void receiverWithSeveralTurnsCountsOnceForThePollsPace() {
+        AtomicInteger remaining = new AtomicInteger(10);
+        ReceiverQueue repeating = new ReceiverQueue(this.background,
+                new Receivers(new InactiveChildren(), new InactiveChildren(), null),
+                (_, _) -> remaining.decrementAndGet() > 0);
+        repeating.addToBacklog(ChildKey.of("a"));
+        await().until(() -> remaining.get() == 0);
+        assertThat(await().until(repeating::takeFinishedCount, (count) -> count > 0)).isOne();
+    }
+
+    @Test
     void outdatedNotificationsAreLeftToPolling() {
         keys("a-remote", 100).forEach(this.queue::addFresh);
         Time.advance(Duration.ofSeconds(61));
