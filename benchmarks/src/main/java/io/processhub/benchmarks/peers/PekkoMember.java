@@ -18,6 +18,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
@@ -50,6 +51,8 @@ public final class PekkoMember {
         Console console = new Console();
         ActorSystem system = ActorSystem.create(args[0], settings(args[0], Integer.parseInt(args[1]), args[2]));
         Cluster cluster = Cluster.get(system);
+        cluster.subscribe(system.actorOf(Props.create(JoinRecorder.class, JoinRecorder::new)),
+                ClusterEvent.MemberUp.class);
         CompletableFuture<Boolean> joined = new CompletableFuture<>();
         cluster.registerOnMemberUp(() -> {
             JOURNAL.membersChanged();
@@ -151,6 +154,16 @@ public final class PekkoMember {
         @Override
         public Receive createReceive() {
             return receiveBuilder().match(String.class, (text) -> sender().tell(text, self())).build();
+        }
+
+    }
+
+    /** Shards can begin to move before a new node has learned that it is up. */
+    private static final class JoinRecorder extends AbstractActor {
+
+        @Override
+        public Receive createReceive() {
+            return receiveBuilder().match(ClusterEvent.MemberUp.class, (up) -> JOURNAL.membersChanged()).build();
         }
 
     }
