@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -18,7 +19,11 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import com.zaxxer.hikari.pool.HikariProxyConnection;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.processhub.Hook;
+import io.processhub.HookRegistry;
+import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.starter.HostApplication.Note;
@@ -46,6 +51,7 @@ import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.cloud.endpoint.RefreshEndpoint;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -231,6 +237,22 @@ class UnchangedApplicationTest {
         })).hasMessageContaining("declined");
         assertThat(afterCommit).hasValue(original);
         assertThat(pooledSettings(jdbc(manager).getDataSource())).singleElement().asString().startsWith(original);
+    }
+
+    @Test
+    void hookCanCastAConnectionThatHibernateFetchesLate() throws Exception {
+        FutureTask<?> check = new FutureTask<>(() -> inTransaction("delayedJpa", () -> {
+            HostApplication.TENANT.set("foreign");
+            assertThat(DataSourceUtils.getConnection(jdbc("delayedJpa").getDataSource()))
+                .isInstanceOf(HikariProxyConnection.class);
+            assertThat(jdbc("delayedJpa").queryForObject("select h2version()", String.class)).isNotEmpty();
+        }), true);
+        HookRegistry hooks = context.getBean(HookRegistry.class);
+        hooks.register(Hook.of("casting", ProcessHubEvent.class, (_) -> check.run()));
+        commitInChild("jdbc", () -> insert("jdbc", new Note()));
+        await().until(check::isDone);
+        hooks.cancel("casting");
+        check.get();
     }
 
     @Test

@@ -1,0 +1,268 @@
+package io.processhub.internal.transaction;
+
+import java.sql.Connection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.pool.HikariProxyConnection;
+import io.processhub.ChildContext;
+import io.processhub.ChildSource;
+import io.processhub.ChildSpec;
+import io.processhub.Handover;
+import io.processhub.Hook;
+import io.processhub.HookRegistry;
+import io.processhub.HubProcess;
+import io.processhub.MessageReceiver;
+import io.processhub.ProcessHubEvent;
+import io.processhub.support.TestDatabase;
+import io.processhub.test.TestMember;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+import org.springframework.aop.framework.Advised;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static io.processhub.internal.transaction.Accounts.script;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+/** What a released application can do with a transaction's connection and its holder. */
+@Tag("extended")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ConnectionCompatibilityClusterTest {
+
+    /** The check that the next invocation of each callback runs. */
+    private static final Map<String, Runnable> checks = new ConcurrentHashMap<>();
+
+    private final TestDatabase database = TestDatabase.postgres();
+
+    private final DataSource unpooled = new DriverManagerDataSource(this.database.url());
+
+    private final AccountCluster cluster = new AccountCluster(this.database.url(),
+            List.of(Application.class), "processhub.migration.strategy=hot-swap",
+            "processhub.migration.hot-swap.handover=true", "processhub.migration.hot-swap.handover-data-wait=1m",
+            "processhub.messages.receivers.serial.timeout=10m");
+
+    @AfterAll
+    void stop() {
+        this.cluster.close();
+        this.database.close();
+    }
+
+    @Test
+    void hookCanCastALazyConnection() throws Exception {
+        FutureTask<?> check = castsIn("hook", false);
+        this.cluster.kit()
+            .members()
+            .forEach((member) -> member.bean(HookRegistry.class)
+                .register(Hook.of("casting", ProcessHubEvent.class, (_) -> runCheck("hook"))));
+        this.cluster.create("ordinary");
+        assertPasses(check);
+    }
+
+    @Test
+    void sourceCanCastALazyConnection() throws Exception {
+        FutureTask<?> check = castsIn("source", false);
+        this.cluster.hub().refresh();
+        assertPasses(check);
+    }
+
+    @Test
+    void readOnlyTransactionCanCastALazyConnection() throws Exception {
+        FutureTask<?> call = castsIn("call", true);
+        this.cluster.create("durable").call().plain(script((_) -> runCheck("call")));
+        assertPasses(call);
+        FutureTask<?> message = castsIn("message", true);
+        this.cluster.hub().send(this.cluster.create("serial").message((_) -> runCheck("message")));
+        assertPasses(message);
+    }
+
+    @Test
+    void callbacksOfAMoveCanCastALazyConnection() throws Exception {
+        String id = this.cluster.start("casting", null).id();
+        List<TestMember> members = this.cluster.kit().members();
+        TestMember other = members.get(1 - members.indexOf(this.cluster.kit().awaitRunning(id)));
+        this.cluster.hub().ask(id, "ready?", String.class).join();
+        FutureTask<?> ready = castsIn("readyToMove", false);
+        FutureTask<?> export = castsIn("exportState", false);
+        this.cluster.hub().move(id, other.hub().localMember().id()).join();
+        assertPasses(ready);
+        assertPasses(export);
+    }
+
+    @Tag("long")
+    @Test
+    void promotionCanCastALazyConnection() throws Exception {
+        try (TestDatabase server = TestDatabase.postgres();
+                AccountCluster replicas = new AccountCluster(server.url(), List.of(Application.class),
+                        "processhub.redundancy.strategy=replication",
+                        "processhub.redundancy.replication.model=active-passive")) {
+            Moving.created.set(0);
+            String id = replicas.start("casting", null).id();
+            await().until(() -> Moving.created.get() >= 2);
+            String active = replicas.hub().ask(id, "ready?", String.class).join();
+            FutureTask<?> check = castsIn("importState", false);
+            replicas.kit()
+                .members()
+                .stream()
+                .filter((member) -> member.hub().localMember().id().value().equals(active))
+                .toList()
+                .forEach(replicas.kit()::kill);
+            assertPasses(check);
+        }
+    }
+
+    @Test
+    void writingTransactionOfAChildHasAConnectionProxy() throws Exception {
+        FutureTask<?> check = new FutureTask<>(() -> LazyConnections.POOLED.inTransaction(this.unpooled, false,
+                (source) -> assertThat(DataSourceUtils.getConnection(source)).isInstanceOf(ConnectionProxy.class)),
+                true);
+        this.cluster.create("durable").call().plain(script((_) -> check.run()));
+        assertPasses(check);
+    }
+
+    @Test
+    void holderThatAManagerRetainsControlsAReceiversTransaction() throws Exception {
+        RetainingManager manager = new RetainingManager(this.unpooled);
+        TransactionTemplate transaction = LazyConnections.observed(manager);
+        FutureTask<?> check = new FutureTask<>(() -> {
+            assertThatExceptionOfType(UnexpectedRollbackException.class).isThrownBy(
+                    () -> transaction.executeWithoutResult((_) -> manager.open.forEach(ConnectionHolder::setRollbackOnly)));
+            assertThat(manager.open).isEmpty();
+        }, true);
+        this.cluster.hub().send(this.cluster.create("serial").message((_) -> check.run()));
+        assertPasses(check);
+    }
+
+    private static FutureTask<?> castsIn(String callback, boolean readOnly) {
+        FutureTask<?> check = casts(readOnly);
+        checks.put(callback, check);
+        return check;
+    }
+
+    /** The types do not depend on the database, and H2 meets the callbacks' timeouts. */
+    private static FutureTask<?> casts(boolean readOnly) {
+        DataSource target = new DriverManagerDataSource("jdbc:h2:mem:");
+        for (LazyConnections kind : LazyConnections.values()) {
+            // Establishes the types without the hub, and loads the classes.
+            kind.inTransaction(target, readOnly, (source) -> assertType(kind, source));
+        }
+        return new FutureTask<>(() -> Stream.of(LazyConnections.values())
+            .forEach((kind) -> kind.inTransaction(target, readOnly, (source) -> assertType(kind, source))), true);
+    }
+
+    private static void assertType(LazyConnections kind, DataSource source) {
+        Connection connection = DataSourceUtils.getConnection(source);
+        switch (kind) {
+            case NESTED ->
+                assertThat(((ConnectionProxy) connection).getTargetConnection()).isInstanceOf(ConnectionProxy.class);
+            case ADVISED -> assertThat(connection).isInstanceOf(Advised.class);
+            case POOLED -> assertThat(connection).isInstanceOf(HikariProxyConnection.class);
+        }
+        assertThat(new JdbcTemplate(source).queryForObject("select 1", Integer.class)).isOne();
+    }
+
+    private static void runCheck(String callback) {
+        Optional.ofNullable(checks.remove(callback)).ifPresent(Runnable::run);
+    }
+
+    private static void assertPasses(FutureTask<?> check) throws Exception {
+        await().until(check::isDone);
+        check.get();
+    }
+
+    @SuppressWarnings("serial")
+    static class RetainingManager extends DataSourceTransactionManager {
+
+        final Set<ConnectionHolder> open = new HashSet<>();
+
+        RetainingManager(DataSource source) {
+            super(source);
+        }
+
+        @Override
+        protected void doBegin(Object transaction, TransactionDefinition definition) {
+            super.doBegin(transaction, definition);
+            this.open.add(((JdbcTransactionObjectSupport) transaction).getConnectionHolder());
+        }
+
+        @Override
+        protected void doCleanupAfterCompletion(Object transaction) {
+            this.open.remove(((JdbcTransactionObjectSupport) transaction).getConnectionHolder());
+            super.doCleanupAfterCompletion(transaction);
+        }
+
+    }
+
+    @Import({ Accounts.class, Source.class, Moving.class })
+    static class Application {
+
+    }
+
+    static class Source implements ChildSource {
+
+        @Override
+        public Stream<ChildSpec> children() {
+            runCheck("source");
+            return Stream.empty();
+        }
+
+    }
+
+    @HubProcess("casting")
+    record Moving(ChildContext<Void> child) implements MessageReceiver<String>, Handover<String> {
+
+        static final AtomicInteger created = new AtomicInteger();
+
+        Moving {
+            created.incrementAndGet();
+        }
+
+        @Override
+        public String receive(String message) {
+            this.child.saveAndWait(message);
+            return this.child.member().value();
+        }
+
+        @Override
+        public boolean readyToMove() {
+            runCheck("readyToMove");
+            return true;
+        }
+
+        @Override
+        public String exportState() {
+            runCheck("exportState");
+            return "state";
+        }
+
+        @Override
+        public void importState(String state) {
+            runCheck("importState");
+        }
+
+    }
+
+}
