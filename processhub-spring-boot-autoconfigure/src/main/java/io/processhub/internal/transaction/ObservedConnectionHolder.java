@@ -1,12 +1,17 @@
 package io.processhub.internal.transaction;
 
+import java.lang.reflect.Method;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 
 import io.processhub.internal.runtime.CodeTimeout;
+import org.jspecify.annotations.Nullable;
 
+import org.springframework.jdbc.datasource.ConnectionHandle;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.transaction.TransactionExecution;
@@ -19,11 +24,28 @@ import org.springframework.util.ReflectionUtils;
  * itself cannot be wrapped, because an application may cast it to a final class of its
  * pool. {@link #getConnection()} reports nothing, because Spring also calls it after a
  * statement and after the transaction.
+ * <p>
+ * All state remains in the original holder, which a transaction manager may have retained.
  */
-final class ObservedConnectionHolder extends ConnectionHolder {
+final class ObservedConnectionHolder extends ConnectionHolder implements ThreadTransactions.ResourceView {
+
+    private static final Method SET_CONNECTION = protectedMethod("setConnection", Connection.class);
+
+    private static final Method IS_ACTIVE = protectedMethod("isTransactionActive");
+
+    private static final Method SET_ACTIVE = protectedMethod("setTransactionActive", boolean.class);
+
+    private final ConnectionHolder original;
 
     private ObservedConnectionHolder(ConnectionHolder original) {
         super(Objects.requireNonNull(original.getConnectionHandle()));
+        this.original = original;
+    }
+
+    private static Method protectedMethod(String name, Class<?>... parameters) {
+        Method method = Objects.requireNonNull(ReflectionUtils.findMethod(ConnectionHolder.class, name, parameters));
+        ReflectionUtils.makeAccessible(method);
+        return method;
     }
 
     /**
@@ -38,38 +60,180 @@ final class ObservedConnectionHolder extends ConnectionHolder {
             return;
         }
         ConnectionHolder original = transaction.getConnectionHolder();
-        if (original.getClass() != ConnectionHolder.class || !resources.contains(original)) {
-            return;
+        if (original.getClass() == ConnectionHolder.class && resources.contains(original)) {
+            transaction.setConnectionHolder(bind(original));
         }
-        ConnectionHolder observed = new ObservedConnectionHolder(original);
-        ReflectionUtils.shallowCopyFieldState(original, observed);
-        transaction.setConnectionHolder(observed);
+    }
+
+    /** Bind a view in place of a holder, or return the view that is already bound. */
+    private static ObservedConnectionHolder bind(ConnectionHolder original) {
+        ObservedConnectionHolder observed = new ObservedConnectionHolder(original);
         for (Object key : TransactionSynchronizationManager.getResourceMap().keySet().toArray()) {
-            if (original.equals(TransactionSynchronizationManager.getResource(key))) {
+            Object resource = TransactionSynchronizationManager.getResource(key);
+            if (resource instanceof ObservedConnectionHolder known && known.original == original) {
+                return known;
+            }
+            if (resource == original) {
                 TransactionSynchronizationManager.unbindResource(key);
                 TransactionSynchronizationManager.bindResource(key, observed);
             }
         }
+        return observed;
+    }
+
+    static void replaceConnection(ConnectionHolder holder, @Nullable Connection connection) {
+        ReflectionUtils.invokeMethod(SET_CONNECTION, holder, connection);
+    }
+
+    @Override
+    public Object original() {
+        return this.original;
     }
 
     /** Called whenever code obtains the transaction's connection from Spring. */
     @Override
     public void requested() {
         CodeTimeout.beforeSql();
-        super.requested();
+        this.original.requested();
     }
 
     /** Called for each statement, even by libraries that retain the connection. */
     @Override
     public boolean hasTimeout() {
         CodeTimeout.beforeSql();
-        return super.hasTimeout();
+        return this.original.hasTimeout();
     }
 
     @Override
     public Savepoint createSavepoint() throws SQLException {
         CodeTimeout.beforeSql();
-        return super.createSavepoint();
+        return this.original.createSavepoint();
+    }
+
+    @Override
+    public @Nullable ConnectionHandle getConnectionHandle() {
+        return this.original.getConnectionHandle();
+    }
+
+    @Override
+    public Connection getConnection() {
+        return this.original.getConnection();
+    }
+
+    @Override
+    public boolean supportsSavepoints() throws SQLException {
+        return this.original.supportsSavepoints();
+    }
+
+    @Override
+    public void setSynchronizedWithTransaction(boolean synchronizedWithTransaction) {
+        this.original.setSynchronizedWithTransaction(synchronizedWithTransaction);
+    }
+
+    @Override
+    public boolean isSynchronizedWithTransaction() {
+        return this.original.isSynchronizedWithTransaction();
+    }
+
+    @Override
+    public void setRollbackOnly() {
+        this.original.setRollbackOnly();
+    }
+
+    @Override
+    public void resetRollbackOnly() {
+        this.original.resetRollbackOnly();
+    }
+
+    @Override
+    public boolean isRollbackOnly() {
+        return this.original.isRollbackOnly();
+    }
+
+    @Override
+    public void setTimeoutInSeconds(int seconds) {
+        this.original.setTimeoutInSeconds(seconds);
+    }
+
+    @Override
+    public void setTimeoutInMillis(long millis) {
+        this.original.setTimeoutInMillis(millis);
+    }
+
+    @Override
+    public @Nullable Date getDeadline() {
+        return this.original.getDeadline();
+    }
+
+    @Override
+    public int getTimeToLiveInSeconds() {
+        return this.original.getTimeToLiveInSeconds();
+    }
+
+    @Override
+    public long getTimeToLiveInMillis() {
+        return this.original.getTimeToLiveInMillis();
+    }
+
+    @Override
+    public void released() {
+        this.original.released();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return this.original.isOpen();
+    }
+
+    @Override
+    public void clear() {
+        this.original.clear();
+    }
+
+    @Override
+    public void reset() {
+        this.original.reset();
+    }
+
+    @Override
+    public void unbound() {
+        this.original.unbound();
+    }
+
+    @Override
+    public boolean isVoid() {
+        return this.original.isVoid();
+    }
+
+    @Override
+    protected boolean hasConnection() {
+        return getConnectionHandle() != null;
+    }
+
+    @Override
+    protected void setConnection(@Nullable Connection connection) {
+        replaceConnection(this.original, connection);
+    }
+
+    @Override
+    protected boolean isTransactionActive() {
+        return Boolean.TRUE.equals(ReflectionUtils.invokeMethod(IS_ACTIVE, this.original));
+    }
+
+    @Override
+    protected void setTransactionActive(boolean transactionActive) {
+        ReflectionUtils.invokeMethod(SET_ACTIVE, this.original, transactionActive);
+    }
+
+    /** Finds the entries that a manager has stored under the original. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other == this || other == this.original;
+    }
+
+    @Override
+    public int hashCode() {
+        return this.original.hashCode();
     }
 
 }

@@ -60,7 +60,9 @@ public final class ThreadTransactions {
     }
 
     private static List<Object> bound() {
-        return new ArrayList<>(TransactionSynchronizationManager.getResourceMap().values());
+        List<Object> resources = new ArrayList<>(TransactionSynchronizationManager.getResourceMap().values());
+        resources.replaceAll((resource) -> (resource instanceof ResourceView view) ? view.original() : resource);
+        return resources;
     }
 
     /**
@@ -107,6 +109,13 @@ public final class ThreadTransactions {
     static boolean hasEnded() {
         Frame frame = innermost();
         return frame != null && frame.isCurrent() && frame.ended;
+    }
+
+    /** Is bound in place of a resource, and is tracked as that resource. */
+    interface ResourceView {
+
+        Object original();
+
     }
 
     static final class Frame implements TransactionSynchronization {

@@ -1,6 +1,5 @@
 package io.processhub.internal.transaction;
 
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,7 +30,6 @@ import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * The hub's use of the connection of one of a child's Spring transactions. Used by that
@@ -176,8 +174,7 @@ final class TransactionConnection implements TransactionSynchronization {
 
     /**
      * Report the statements of a transaction that has just begun, on any database, to the
-     * thread's timeout. This replaces one of its resources, so call it before they are
-     * recorded. Never throws.
+     * thread's timeout. Never throws.
      */
     static void reportStatements(TransactionExecution execution) {
         CodeTimeout timeout = ThreadContext.current().timeout();
@@ -217,11 +214,7 @@ final class TransactionConnection implements TransactionSynchronization {
                         default -> AopUtils.invokeJoinpointUsingReflection(handle.getConnection(), method, arguments);
                     };
                 });
-        // The holder is already in use, so it cannot be replaced.
-        Method setter = Objects
-            .requireNonNull(ReflectionUtils.findMethod(ConnectionHolder.class, "setConnection", Connection.class));
-        ReflectionUtils.makeAccessible(setter);
-        ReflectionUtils.invokeMethod(setter, holder, observed);
+        ObservedConnectionHolder.replaceConnection(holder, (Connection) observed);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.processhub.internal.transaction;
 
+import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -28,6 +29,7 @@ import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.ThrowingConsumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -135,6 +137,19 @@ class ReceiverConnectionTest {
         };
         assertThatExceptionOfType(UnexpectedRollbackException.class)
             .isThrownBy(() -> inTransaction(source, (_) -> captured.get().setRollbackOnly(), listener));
+    }
+
+    @Test
+    void observedHolderOverridesEveryMethodOfSpringsHolder() {
+        beginMessage(null);
+        inTransaction(this.unpooled, (_) -> {
+            Class<?> type = TransactionSynchronizationManager.getResource(this.unpooled).getClass();
+            assertThat(ReflectionUtils.getAllDeclaredMethods(ConnectionHolder.class))
+                .filteredOn((method) -> method.getDeclaringClass() != Object.class
+                        && (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0)
+                .extracting((method) -> ReflectionUtils.findMethod(type, method.getName(), method.getParameterTypes()))
+                .allMatch((method) -> method.getDeclaringClass() == ObservedConnectionHolder.class);
+        });
     }
 
     private void beginMessage(Duration timeout) {
