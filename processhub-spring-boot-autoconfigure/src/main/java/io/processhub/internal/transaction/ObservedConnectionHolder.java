@@ -37,6 +37,10 @@ final class ObservedConnectionHolder extends ConnectionHolder implements ThreadT
 
     private final ConnectionHolder original;
 
+    private @Nullable Runnable beforeFirstRequest;
+
+    private @Nullable Runnable beforeStatement;
+
     private ObservedConnectionHolder(ConnectionHolder original) {
         super(Objects.requireNonNull(original.getConnectionHandle()));
         this.original = original;
@@ -62,6 +66,20 @@ final class ObservedConnectionHolder extends ConnectionHolder implements ThreadT
         ConnectionHolder original = transaction.getConnectionHolder();
         if (original.getClass() == ConnectionHolder.class && resources.contains(original)) {
             transaction.setConnectionHolder(bind(original));
+        }
+    }
+
+    /**
+     * Register callbacks for the use of a bound holder, unless it has a custom class.
+     * @param beforeFirstRequest runs before code first obtains the connection
+     * @param beforeStatement runs before a statement that applies the transaction's
+     * timeout
+     */
+    static void listen(ConnectionHolder original, Runnable beforeFirstRequest, Runnable beforeStatement) {
+        if (original.getClass() == ConnectionHolder.class) {
+            ObservedConnectionHolder observed = bind(original);
+            observed.beforeFirstRequest = beforeFirstRequest;
+            observed.beforeStatement = beforeStatement;
         }
     }
 
@@ -94,6 +112,10 @@ final class ObservedConnectionHolder extends ConnectionHolder implements ThreadT
     @Override
     public void requested() {
         CodeTimeout.beforeSql();
+        if (this.beforeFirstRequest != null) {
+            this.beforeFirstRequest.run();
+            this.beforeFirstRequest = null;
+        }
         this.original.requested();
     }
 
@@ -101,6 +123,9 @@ final class ObservedConnectionHolder extends ConnectionHolder implements ThreadT
     @Override
     public boolean hasTimeout() {
         CodeTimeout.beforeSql();
+        if (this.beforeStatement != null) {
+            this.beforeStatement.run();
+        }
         return this.original.hasTimeout();
     }
 

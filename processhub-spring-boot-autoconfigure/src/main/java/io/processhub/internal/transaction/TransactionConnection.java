@@ -63,6 +63,12 @@ final class TransactionConnection implements TransactionSynchronization {
     /** Whether the connection is only watched, and never joined. */
     private boolean watchOnly;
 
+    /**
+     * Whether the application can cast a lazy connection to its original class. Otherwise
+     * it receives a {@link ConnectionProxy}, which no statement can bypass.
+     */
+    private boolean preservesClass;
+
     private boolean flushed;
 
     /** Whether no statement may be canceled, because the commit may have been sent. */
@@ -149,8 +155,7 @@ final class TransactionConnection implements TransactionSynchronization {
         if (this.jpa != null) {
             this.jpa.listen(this::join, this::release);
         }
-        if ((this.jpa != null && this.jpa.isUnconnected())
-                || this.holders.stream().anyMatch(TransactionConnection::mayBeLazy)) {
+        if (isJpaUnconnected() || this.holders.stream().anyMatch(TransactionConnection::mayBeLazy)) {
             this.holders.forEach(this::joinAtFirstUse);
             return true;
         }
@@ -160,6 +165,7 @@ final class TransactionConnection implements TransactionSynchronization {
     /** Only watch the connection, for a failover and for an abandoned statement. */
     void watch() {
         this.watchOnly = true;
+        this.preservesClass = true;
         open();
     }
 
@@ -195,25 +201,67 @@ final class TransactionConnection implements TransactionSynchronization {
     }
 
     private void joinAtFirstUse(ConnectionHolder holder) {
+        if (!this.preservesClass) {
+            wrap(holder, ConnectionProxy.class.getClassLoader(), ConnectionProxy.class);
+        }
+        else if (isJpaUnconnected() || !wrapInSameClass(holder)) {
+            ObservedConnectionHolder.listen(holder, () -> beforeFirstRequest(holder), this::join);
+        }
+    }
+
+    private boolean isJpaUnconnected() {
+        return this.jpa != null && this.jpa.isUnconnected();
+    }
+
+    /** The request makes Hibernate obtain its connection, which may itself be lazy. */
+    private void beforeFirstRequest(ConnectionHolder holder) {
+        if (this.resolved || this.released) {
+            return;
+        }
+        if (mayBeLazy(holder)) {
+            wrapInSameClass(holder);
+        }
+        else {
+            join();
+        }
+    }
+
+    /**
+     * Wrap the connection if it is a JDK proxy, and return whether it is. Proxies with
+     * the same class loader and interfaces have the same class.
+     */
+    private boolean wrapInSameClass(ConnectionHolder holder) {
+        Class<?> type = holder.getConnection().getClass();
+        if (!Proxy.isProxyClass(type)) {
+            return false;
+        }
+        wrap(holder, type.getClassLoader(), type.getInterfaces());
+        return true;
+    }
+
+    private void wrap(ConnectionHolder holder, @Nullable ClassLoader loader, Class<?>... interfaces) {
         ConnectionHandle handle = Objects.requireNonNull(holder.getConnectionHandle());
-        Object observed = Proxy.newProxyInstance(ConnectionProxy.class.getClassLoader(),
-                new Class<?>[] { ConnectionProxy.class }, (proxy, method, arguments) -> {
-                    if (FIRST_USE.contains(method.getName())) {
-                        CodeTimeout.beforeSql();
-                        if (!this.resolved) {
-                            // Fetch the connection first, so that a failure arrives as it
-                            // would without the hub.
-                            handle.getConnection().getMetaData();
-                            join();
-                        }
-                    }
-                    return switch (method.getName()) {
-                        case "equals" -> proxy == arguments[0];
-                        case "hashCode" -> System.identityHashCode(proxy);
-                        case "getTargetConnection" -> DataSourceUtils.getTargetConnection(handle.getConnection());
-                        default -> AopUtils.invokeJoinpointUsingReflection(handle.getConnection(), method, arguments);
-                    };
-                });
+        Connection original = this.preservesClass ? holder.getConnection() : null;
+        Object observed = Proxy.newProxyInstance(loader, interfaces, (proxy, method, arguments) -> {
+            if (FIRST_USE.contains(method.getName())) {
+                CodeTimeout.beforeSql();
+                if (!this.resolved) {
+                    // Fetch the connection first, so that a failure arrives as it would
+                    // without the hub.
+                    handle.getConnection().getMetaData();
+                    join();
+                }
+            }
+            if (original == null && method.getName().equals("getTargetConnection")) {
+                return DataSourceUtils.getTargetConnection(handle.getConnection());
+            }
+            return switch (method.getName()) {
+                // Spring closes a released connection unless the holder's equals it.
+                case "equals" -> proxy == arguments[0] || (original != null && original == arguments[0]);
+                case "hashCode" -> (original != null) ? original.hashCode() : System.identityHashCode(proxy);
+                default -> AopUtils.invokeJoinpointUsingReflection(handle.getConnection(), method, arguments);
+            };
+        });
         ObservedConnectionHolder.replaceConnection(holder, (Connection) observed);
     }
 

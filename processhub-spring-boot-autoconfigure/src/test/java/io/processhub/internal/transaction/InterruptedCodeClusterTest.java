@@ -39,8 +39,10 @@ import org.postgresql.PGConnection;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -242,13 +244,28 @@ class InterruptedCodeClusterTest {
         });
     }
 
+    @Test
+    void statementOnALazyConnectionIsCanceled() {
+        for (LazyConnections kind : LazyConnections.values()) {
+            String sql = "select pg_sleep(600) as lazy_" + kind;
+            assertCanceled(sql,
+                    (work) -> this.cluster.hub().send(this.cluster.create("serial").message((_) -> work.run())),
+                    () -> kind.inTransaction(new DriverManagerDataSource(this.database.url()), true,
+                            (source) -> new JdbcTemplate(source).execute(sql)));
+        }
+    }
+
     private void assertCanceled(String sql, Consumer<Runnable> trigger) {
+        assertCanceled(sql, trigger, () -> this.cluster.bean(TransactionTemplate.class)
+            .executeWithoutResult((_) -> this.cluster.jdbc().execute(sql)));
+    }
+
+    private void assertCanceled(String sql, Consumer<Runnable> trigger, Runnable transaction) {
         String running = "select 1 from pg_stat_activity where state = 'active' and query = ?";
         CompletableFuture<Thread> thread = new CompletableFuture<>();
         trigger.accept(() -> {
             if (thread.complete(Thread.currentThread())) {
-                this.cluster.bean(TransactionTemplate.class)
-                    .executeWithoutResult((_) -> this.cluster.jdbc().execute(sql));
+                transaction.run();
             }
         });
         // On a busy machine, the hub's own interrupt can be the first.
