@@ -26,6 +26,7 @@ import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateLoader;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.transaction.StateBinding;
+import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.transaction.TransactionalState;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.internal.type.InjectedState;
@@ -303,6 +304,7 @@ public final class ActingClaim {
         CodeOwner owner = new CodeOwner(this.spec.key(), this.spec.type(), this.host.monitor(), null,
                 this.host.transactionOwner(this.executionState::holdsClaim));
         try (Execution _ = new Execution(Kind.ROLE_CHANGE, owner, "its promotion to the active replica").begin()) {
+            TransactionOwner.preserveConnectionClass();
             synchronized (this.lock) {
                 if (isLatest(claim)) {
                     loadAndPromote(claim);

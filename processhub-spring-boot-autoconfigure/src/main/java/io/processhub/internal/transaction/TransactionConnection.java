@@ -124,6 +124,7 @@ final class TransactionConnection implements TransactionSynchronization {
                 return true;
             }
             connection.keepAlive = owner.holdsClaim();
+            connection.preservesClass = owner.preservesClass();
             return connection.open();
         }
         catch (RuntimeException ex) {
