@@ -1,9 +1,13 @@
 package io.processhub.internal.child;
 
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,15 +28,20 @@ import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.MessageSettings;
+import io.processhub.internal.state.StateLoader;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.ReplicatedStateStore;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateRow;
 import io.processhub.internal.store.StateRows;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.TransactionalStore.SharedTransaction;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
+import io.processhub.internal.store.jdbc.JdbcTransactionalStore;
 import io.processhub.internal.time.MonotonicClock;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
@@ -44,6 +53,10 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -61,7 +74,16 @@ class LostLeaseTest {
 
     private final LeaseDeadline lease = new LeaseDeadline(this.clock, true, Duration.ZERO, Duration.ZERO);
 
-    private final JdbcEntityStore rows = createTable();
+    private final DataSource database = H2Databases.inMemory();
+
+    /** Each task delays one of the hub's next database operations. */
+    private final Queue<Runnable> delays = new ConcurrentLinkedQueue<>();
+
+    private final JdbcTransactionalStore store = createStore();
+
+    private final JdbcEntityStore rows = this.store.states();
+
+    private final Checkpoints checkpoints = createCheckpoints();
 
     private final Queue<CoordinatorInput> signals = new ConcurrentLinkedQueue<>();
 
@@ -105,42 +127,129 @@ class LostLeaseTest {
             .hasMessageContaining("lost its claim or lease");
     }
 
+    @Test
+    void leaseThatEndsDuringTheWriteRollsBackTheMessages() {
+        ChildKey key = start("idle");
+        await().until(() -> this.types.running().containsKey(key));
+
+        this.delays.add(this::loseLease);
+        assertThatThrownBy(() -> send(this.entity.state())).isInstanceOf(ChildStateException.class)
+            .hasMessageContaining("lost its claim or lease");
+        assertThat(messages()).isEmpty();
+    }
+
+    @Test
+    void leaseThatEndsDuringTheWriteVetoesTheApplicationsTransaction() {
+        ChildKey key = start("idle");
+        await().until(() -> this.types.running().containsKey(key));
+        Object slowTransaction = Proxy.newProxyInstance(SharedTransaction.class.getClassLoader(),
+                new Class<?>[] { SharedTransaction.class }, (_, _, _) -> {
+                    loseLease();
+                    return true;
+                });
+
+        UnitOfWork call = this.entity.state().begin("ask()", false, null);
+        try {
+            call.transaction().begin();
+            addMessage(call);
+            assertThatThrownBy(() -> ReflectionTestUtils.invokeMethod(call, "writeIn", slowTransaction))
+                .isInstanceOf(ChildStateException.class)
+                .hasMessageContaining("has been replaced");
+        }
+        finally {
+            call.end();
+        }
+    }
+
+    @Test
+    void restartUnderTheSameEpochKeepsItsRow() throws InterruptedException {
+        ChildKey key = start("tally");
+        StateRow row = this.entity.claim().loader().load(false).row();
+        CompletableFuture<Boolean> removal = new CompletableFuture<>();
+        this.delays.add(() -> TestApplications.get(removal));
+        loseLease();
+        stop();
+        await().until(this.delays::isEmpty);
+
+        CompletableFuture<?> reopened = loader(key).prefetch().toCompletableFuture();
+        // Rows are opened in order, and a read follows the removal in its queue.
+        loader(EntityKeys.of("tally", "other")).prefetch().toCompletableFuture().join();
+        removal.complete(true);
+        reopened.join();
+        row.check(new StateClaim(key, EntityKeys.START_ID, 1)).toCompletableFuture().join();
+
+        assertThat(this.rows.read(List.of(key))).containsKey(key);
+    }
+
     private static void send(StateBinding sender) {
         UnitOfWork call = sender.begin("ask()", false, null);
+        addMessage(call);
+        call.finish(null);
+    }
+
+    private static void addMessage(UnitOfWork call) {
         call.transaction()
-            .add(new MessageChange.Send(new StoredMessage("a", "a", sender.key().value(),
+            .add(new MessageChange.Send(new StoredMessage("a", "a", call.child().key().value(),
                     new StoredMessage.Invocation("receiver", "work()", "[]"), null, "{}", 1, 0,
                     StoredMessage.Status.PENDING, 0, null)));
-        call.finish(null);
     }
 
     private void loseLease() {
         this.lease.renew(this.clock.instant().minusSeconds(1));
     }
 
-    private static JdbcEntityStore createTable() {
-        DataSource database = H2Databases.inMemory();
+    private List<String> messages() {
+        return new JdbcTemplate(this.database).queryForList("select id from PROCESSHUB_MESSAGE", String.class);
+    }
+
+    private StateLoader loader(ChildKey key) {
+        ExecutionState owner = new ExecutionState(this.lease, Thread.currentThread(), () -> {
+        });
+        return new StateLoader(new StateClaim(key, EntityKeys.START_ID, 1),
+                new StateLoader.Request("tally", false, false, false, 0, false, true), this.checkpoints, owner, (_) -> {
+                });
+    }
+
+    private JdbcTransactionalStore createStore() {
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
-        tables.createForEntities(database);
-        return new JdbcEntityStore(database, tables, "hub", TestApplications.LONG);
+        tables.createForEntities(this.database);
+        tables.createForTransactions(this.database);
+        DataSource delayed = new DelegatingDataSource(this.database) {
+
+            @Override
+            public Connection getConnection() throws SQLException {
+                Optional.ofNullable(LostLeaseTest.this.delays.poll()).ifPresent(Runnable::run);
+                return super.getConnection();
+            }
+
+        };
+        JdbcTransactionalStore created = new JdbcTransactionalStore(delayed, tables, "hub",
+                new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG, Duration.ofDays(1),
+                        InstantSource.system()));
+        assertThat(created.checkInstalled()).isTrue();
+        return created;
+    }
+
+    private Checkpoints createCheckpoints() {
+        WriteMonitor monitor = new WriteMonitor(System::nanoTime);
+        DurableStateStore durable = new DurableStateStore(new EmptyMap(), null,
+                new StateRows(this.rows, this.store, monitor, InstantSource.system()), null, monitor);
+        return new Checkpoints(
+                new StateSettings(new HubStores(new EmptyMap(), durable, (_) -> true), new JsonStateSerializer(), 1000,
+                        HandoverSettings.DEFAULT, EntitySettings.DEFAULT, MessageSettings.DEFAULT));
     }
 
     private ChildKey start(String type) {
-        WriteMonitor monitor = new WriteMonitor(System::nanoTime);
-        DurableStateStore durable = new DurableStateStore(new EmptyMap(), null,
-                new StateRows(this.rows, null, monitor, InstantSource.system()), null, monitor);
-        Checkpoints checkpoints = new Checkpoints(
-                new StateSettings(new HubStores(new EmptyMap(), durable, (_) -> true), new JsonStateSerializer(), 1000,
-                        HandoverSettings.DEFAULT, EntitySettings.DEFAULT, MessageSettings.DEFAULT));
         Replication redundancy = new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE,
                 Replication.Signal.NONE);
-        ChildHost host = ChildHost.standalone(this.types, checkpoints, this.lease, redundancy, (_) -> {
+        ChildHost host = ChildHost.standalone(this.types, this.checkpoints, this.lease, redundancy, (_) -> {
         }).with(this.signals::add);
         ChildKey key = EntityKeys.of(type, "erased");
         Claim claim = new Claim(new MemberId("m#1"), 1, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         this.lease.renew(this.clock.instant().plus(Duration.ofDays(1)));
         this.entity = new Incarnation(new Effect.StartChild(EntityKeys.spec(key), claim, EntityKeys.START_ID), host,
-                new PrewarmedBeans(this.types, checkpoints.bytes(), this.signals::add, host.monitor()), (_) -> true);
+                new PrewarmedBeans(this.types, this.checkpoints.bytes(), this.signals::add, host.monitor()),
+                (_) -> true);
         this.entity.start();
         return key;
     }

@@ -3,33 +3,52 @@ package io.processhub.internal.erasure;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
+import io.processhub.ChildKey;
+import io.processhub.ChildStateException;
 import io.processhub.ErasureSelector;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.logging.RepeatedFailures;
 import io.processhub.internal.message.ErasureHolds;
 import io.processhub.internal.message.SteppedTurn;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.ErasureMessage.ErasureRequest;
 import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.SharedTexts;
+import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;
+import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.ErasureStore.Section;
+import io.processhub.internal.store.HubStores;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StateRows;
 import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.store.StoredGroup;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.store.WriteMonitor;
+import io.processhub.internal.transaction.StateBinding;
+import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.support.MemoryStateStore;
 import io.processhub.support.Seeds;
 import io.processhub.support.TestChildTypes;
@@ -39,6 +58,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Erases a group while its messages keep sending their successors, and while workers
@@ -49,6 +69,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ErasureSimulationTest {
 
     private static final ErasureSelector ERASED = ErasureSelector.ofGroup("erased");
+
+    private static final ErasureSelector ERASED_CHAT = ErasureSelector.ofEntity("chat", "erased");
+
+    private static final ChildKey CHAT = EntityKeys.of("chat", "erased");
 
     private static final EntityMaintenance NO_ENTITIES = new EntityMaintenance(
             new StateSettings(new MemoryStateStore(), new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT),
@@ -111,13 +135,73 @@ class ErasureSimulationTest {
         assertThat(run.rows).isEmpty();
     }
 
+    @Test
+    void entityThatExistsOnlyDuringTheLastSnapshotLeavesNoMessage() {
+        Run run = new Run(Seeds.one());
+        Erasure erasure = new Erasure(ERASED_CHAT, run.host, NO_ENTITIES, run.store);
+        try (ErasureRequests.Exchange exchange = run.requests.new Exchange(ERASED_CHAT)) {
+            erasure.runPass(exchange, Duration.ZERO);
+            // A worker without a hold activates the entity, and does not report it.
+            run.entities.add(CHAT);
+            run.duringSearch = () -> {
+                run.send(CHAT.value(), "other");
+                run.entities.clear();
+            };
+            assertThat(completes(erasure, exchange)).isTrue();
+        }
+
+        assertThat(run.rows).isEmpty();
+    }
+
+    @Test
+    void statelessEntityThatFreezesBeforeItsWriteSendsNothing() {
+        Run run = new Run(Seeds.one());
+        run.maxSteps = 0;
+        Run.Worker worker = run.join();
+        Erasure erasure = new Erasure(ERASED_CHAT, run.host, NO_ENTITIES, run.store);
+        try (ErasureRequests.Exchange exchange = run.requests.new Exchange(ERASED_CHAT)) {
+            worker.beforeWrite = () -> {
+                run.evict(worker);
+                assertThat(completes(erasure, exchange)).isTrue();
+            };
+            assertThatThrownBy(worker::sendWithoutState).isInstanceOf(ChildStateException.class);
+        }
+
+        assertThat(run.rows).isEmpty();
+    }
+
+    @Test
+    void erasureOutlastsTheOpenTransactionOfAFrozenStatelessEntity() {
+        Run run = new Run(Seeds.one());
+        run.maxSteps = 0;
+        run.commitTimeout = Duration.ofDays(1);
+        Run.Worker worker = run.join();
+        Erasure erasure = new Erasure(ERASED_CHAT, run.host, NO_ENTITIES, run.store);
+        try (ErasureRequests.Exchange exchange = run.requests.new Exchange(ERASED_CHAT)) {
+            worker.beforeCommit = () -> {
+                run.evict(worker);
+                assertThat(completes(erasure, exchange)).isFalse();
+            };
+            worker.sendWithoutState();
+            assertThat(run.rows).hasSize(1);
+            run.commitTimeout = Duration.ZERO;
+            assertThat(completes(erasure, exchange)).isTrue();
+        }
+
+        assertThat(run.rows).isEmpty();
+    }
+
+    private static boolean completes(Erasure erasure, ErasureRequests.Exchange exchange) {
+        return IntStream.range(0, 5).anyMatch((_) -> erasure.runPass(exchange, Duration.ZERO).isClean());
+    }
+
     enum MissingHold {
 
         JOINED, JOINED_AND_LEFT, EXPIRED, EVICTED
 
     }
 
-    /** Implement only those methods that an erasure without stored entities calls. */
+    /** Implement only those methods that these erasures call. */
     private static <T> T simulate(Class<T> type, InvocationHandler methods) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, methods));
     }
@@ -139,6 +223,10 @@ class ErasureSimulationTest {
 
         private final Map<String, Row> rows = new TreeMap<>();
 
+        private final List<ChildKey> entities = new ArrayList<>();
+
+        private Duration commitTimeout = Duration.ZERO;
+
         private final List<Worker> workers = new ArrayList<>();
 
         private final long seed;
@@ -151,6 +239,9 @@ class ErasureSimulationTest {
                 this.workers.stream().filter((worker) -> !worker.evicted).map((worker) -> worker.member).toList();
             case "statements" -> new StatementLimit();
             case "entityTypes" -> Set.of();
+            case "listActive" -> List.of();
+            case "findActive" -> Set.of();
+            case "texts" -> SharedTexts.local();
             case "node" -> "eraser";
             case "supportsErasure", "announceWithdrawals" -> true;
             default -> throw new AssertionError(method);
@@ -163,7 +254,9 @@ class ErasureSimulationTest {
             case "findTypes" -> Set.of();
             case "withdraw" -> change((List<MessageRow>) args[0], this::withdraw);
             case "deleteMessages" -> change((List<MessageRow>) args[0], this::delete);
-            case "removeCompensations" -> List.of();
+            case "findEntity" -> this.entities.stream().map((key) -> new ErasureStore.EntityRow(key, 1)).toList();
+            case "commitTimeout" -> this.commitTimeout;
+            case "removeCompensations", "deleteEntities", "deleteKeys" -> List.of();
             default -> throw new AssertionError(method);
         });
 
@@ -358,6 +451,12 @@ class ErasureSimulationTest {
 
             private String erasure = "";
 
+            private Runnable beforeWrite = () -> {
+            };
+
+            private Runnable beforeCommit = () -> {
+            };
+
             Worker(String name) {
                 this.member = new Member(new MemberId(name), name, name);
             }
@@ -365,6 +464,41 @@ class ErasureSimulationTest {
             void loseHold() {
                 this.holds.release(this.erasure);
                 this.held = false;
+            }
+
+            /** Commit a real call of the erased entity, which has no row. */
+            void sendWithoutState() {
+                TransactionalStore database = simulate(TransactionalStore.class,
+                        (_, method, args) -> switch (method.getName()) {
+                            case "commitMessages" -> write((args.length > 1) ? (BooleanSupplier) args[1] : () -> true);
+                            default -> throw new AssertionError(method);
+                        });
+                WriteMonitor monitor = new WriteMonitor(System::nanoTime);
+                DurableStateStore durable = new DurableStateStore(null, null,
+                        new StateRows(null, database, monitor, InstantSource.system()), null, monitor);
+                Checkpoints checkpoints = new Checkpoints(new StateSettings(
+                        new HubStores(new MemoryStateStore(), durable, (_) -> true), new JsonStateSerializer(), 1000,
+                        HandoverSettings.DEFAULT, EntitySettings.DEFAULT, MessageSettings.DEFAULT));
+                StateBinding.Child child = new StateBinding.Child("hub", CHAT, "chat", checkpoints,
+                        new RepeatedFailures(), () -> {
+                        });
+                StateBinding sender = new StateBinding(child, () -> !this.evicted);
+                UnitOfWork call = sender.begin("ask()", false, null);
+                call.transaction()
+                    .add(new MessageChange.Send(new StoredMessage("late", "late", CHAT.value(),
+                            new StoredMessage.Invocation("receiver", "work()", "[]"), null, "{}", 1, 0,
+                            StoredMessage.Status.PENDING, 0, null)));
+                call.finish(null);
+            }
+
+            private boolean write(BooleanSupplier condition) {
+                this.beforeWrite.run();
+                if (!condition.getAsBoolean()) {
+                    return false;
+                }
+                this.beforeCommit.run();
+                send(CHAT.value(), "other");
+                return true;
             }
 
             /** Read a message, begin it, or commit it. */
