@@ -75,9 +75,14 @@ final class EntityEraser {
         return this.passes > 0 || this.scope.selector().group() != null;
     }
 
+    /** Return the beginnings of the selected child IDs that some member can activate. */
+    List<String> prefixes() {
+        return definedTypes().stream().map((type) -> this.scope.prefixIn(EntityKeys.PREFIX, type)).toList();
+    }
+
     List<ChildKey> listActive() {
-        return definedTypes().stream()
-            .flatMap((type) -> this.host.listActive(this.scope.prefixIn(EntityKeys.PREFIX, type)).stream())
+        return prefixes().stream()
+            .flatMap((prefix) -> this.host.listActive(prefix).stream())
             .filter((key) -> this.scope.hasEntity(key.value()))
             .toList();
     }

@@ -142,18 +142,20 @@ public final class Erasure {
         try {
             boolean searched = this.entities.hasSearched();
             awaitWork(workers, wait, pass);
+            List<String> prefixes = this.entities.prefixes();
             boolean anyActive = !this.entities.listActive().isEmpty();
             if (this.messages != null) {
-                this.messages.eraseMessages(workers, pass);
+                this.messages.eraseMessages(workers, prefixes, pass);
             }
             if (anyActive) {
                 pass.add(1);
                 this.entities.deleteByCalls(this.entities.listActive(), pass);
             }
             this.entities.eraseStored(pass);
-            if (this.messages != null && pass.isClean() && !searched) {
-                // An entity may have sent a message after the snapshot, and then deleted
-                // itself.
+            if (this.messages != null && pass.isClean()
+                    && (!searched || !prefixes.containsAll(this.entities.prefixes()))) {
+                // The snapshot omits entities without a row, and those of a new type. One
+                // may have sent a message since, and then deleted itself.
                 pass.add(1);
             }
             // Pauses come last, so that a crash releases no selected message.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import io.processhub.ChildKey;
 import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.ErasureStore.MessageRow;
@@ -52,21 +53,25 @@ final class MessageEraser {
 
     /**
      * Only a snapshot shows that no message remains. A worker without a hold can move a
-     * message, or send its successor, to a page that has already been read.
+     * message, or send its successor, to a page that has already been read. An entity in
+     * the snapshot can still send, and delete itself before any later search.
      */
-    void eraseMessages(ErasureRequests.Exchange workers, Pass pass) {
+    void eraseMessages(ErasureRequests.Exchange workers, List<String> prefixes, Pass pass) {
         this.foundPauses.clear();
-        List<MessageRow> all = this.store.findInSnapshot(this.scope.selector(), this.scope::hasRow);
+        ErasureStore.Snapshot all = this.store.findInSnapshot(this.scope.selector(), prefixes, this.scope::hasRow);
         if (all == null) {
             this.store.searchMessages(this.scope.selector(), (page) -> erase(page, workers, pass));
             // A failed search must not count as a pass that has found only one row.
             pass.add(1);
         }
-        else if (!all.isEmpty()) {
+        else if (!all.messages().isEmpty()) {
             this.host.statements().run(() -> {
-                erase(all, workers, pass);
+                erase(all.messages(), workers, pass);
                 return true;
             });
+        }
+        if (all != null && all.entities().stream().map(ChildKey::value).anyMatch(this.scope::hasEntity)) {
+            pass.add(1);
         }
     }
 

@@ -19,10 +19,11 @@ public interface ErasureStore {
     /**
      * Return all selected messages and pauses that existed at one moment during this
      * call, or {@code null} if the messages exceed a page.
+     * @param prefixes the beginnings of the selected entities' child IDs
      * @param selected decides about the rows that may concern the selector, on any thread
      * and without blocking
      */
-    @Nullable List<MessageRow> findInSnapshot(ErasureSelector selector, Predicate<MessageRow> selected);
+    @Nullable Snapshot findInSnapshot(ErasureSelector selector, List<String> prefixes, Predicate<MessageRow> selected);
 
     /**
      * Pass pages of messages and pauses to an action. They include all that concern a
@@ -87,6 +88,14 @@ public interface ErasureStore {
      */
     record MessageRow(Section section, long readyAt, long sequence, String slot, String id, String sender,
             String receiver, @Nullable String compensation, String json) {
+    }
+
+    /**
+     * The rows at one moment.
+     *
+     * @param entities includes the first entity with each prefix, and may include others
+     */
+    record Snapshot(List<MessageRow> messages, List<ChildKey> entities) {
     }
 
     /** An entity, and the epoch of its last activation. */

@@ -39,6 +39,7 @@ import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.ErasureStore.Section;
+import io.processhub.internal.store.ErasureStore.Snapshot;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.StateRows;
@@ -250,7 +251,7 @@ class ErasureSimulationTest {
         @SuppressWarnings("unchecked")
         private final ErasureStore store = simulate(ErasureStore.class, (_, method, args) -> switch (method.getName()) {
             case "searchMessages" -> search((Consumer<List<MessageRow>>) args[1]);
-            case "findInSnapshot" -> findInSnapshot((Predicate<MessageRow>) args[1]);
+            case "findInSnapshot" -> findInSnapshot((List<String>) args[1], (Predicate<MessageRow>) args[2]);
             case "findTypes" -> Set.of();
             case "withdraw" -> change((List<MessageRow>) args[0], this::withdraw);
             case "deleteMessages" -> change((List<MessageRow>) args[0], this::delete);
@@ -399,11 +400,14 @@ class ErasureSimulationTest {
         }
 
         /** A page holds two rows. */
-        private @Nullable List<MessageRow> findInSnapshot(Predicate<MessageRow> selected) {
+        private @Nullable Snapshot findInSnapshot(List<String> prefixes, Predicate<MessageRow> selected) {
             advance();
             List<MessageRow> found = this.rows.values().stream().map(Row::listed).filter(selected).toList();
+            List<ChildKey> stored = this.entities.stream()
+                .filter((key) -> prefixes.stream().anyMatch(key.value()::startsWith))
+                .toList();
             afterRead();
-            return (found.size() <= 2) ? found : null;
+            return (found.size() <= 2) ? new Snapshot(found, stored) : null;
         }
 
         private void afterRead() {

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -60,12 +59,13 @@ final class JdbcErasureStore implements ErasureStore {
         this.keys = keys;
         this.messages = messages;
         this.clock = clock;
-        this.search = new MessageSearch(executor, messages, entities.hubId());
+        this.search = new MessageSearch(executor, messages, entities);
     }
 
     @Override
-    public @Nullable List<MessageRow> findInSnapshot(ErasureSelector selector, Predicate<MessageRow> selected) {
-        return this.search.findInSnapshot(selector, selected);
+    public @Nullable Snapshot findInSnapshot(ErasureSelector selector, List<String> prefixes,
+            Predicate<MessageRow> selected) {
+        return this.search.findInSnapshot(selector, prefixes, selected);
     }
 
     @Override
@@ -133,17 +133,8 @@ final class JdbcErasureStore implements ErasureStore {
 
     @Override
     public List<EntityRow> readEntities(String prefix, @Nullable EntityRow after, int limit) {
-        return this.executor.execute((session) -> {
-            Dialect dialect = session.dialect();
-            String listIndex = dialect.listIndex();
-            String key = Objects.requireNonNullElse(listIndex, "child_key");
-            return select(session, dialect.inIndexOrder(),
-                    new Sql(" where hub_id = ?", this.entities.hubId())
-                        .add((after != null) ? new Sql(" and " + key + " > ?", after.key().value())
-                                : new Sql(" and " + key + " >= ?", prefix))
-                        .add(" and " + key + " < ?", dialect.afterPrefix(prefix))
-                        .add(" order by " + ((listIndex != null) ? "" : "hub_id, ") + key + dialect.limit(limit)));
-        });
+        return this.executor.execute((session) -> select(session, session.dialect().inIndexOrder(),
+                this.entities.wherePrefix(session.dialect(), prefix, (after != null) ? after.key() : null, limit)));
     }
 
     @Override

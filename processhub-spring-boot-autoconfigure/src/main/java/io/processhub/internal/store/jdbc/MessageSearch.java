@@ -13,15 +13,18 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 
+import io.processhub.ChildKey;
 import io.processhub.ErasureSelector;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.ErasureStore.Section;
+import io.processhub.internal.store.ErasureStore.Snapshot;
 import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.StoredOrigin;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
+import io.processhub.internal.store.jdbc.dialect.EntityTable;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
@@ -58,6 +61,8 @@ final class MessageSearch {
 
     private final String table;
 
+    private final EntityTable entities;
+
     private final List<String> queues;
 
     private final SharedRequests<Search, Boolean> scans = new SharedRequests<>(this::scan);
@@ -70,11 +75,12 @@ final class MessageSearch {
     /** Shrinks after a failure, because a slow disk could time out forever. */
     private volatile int window = WINDOW.get();
 
-    MessageSearch(SqlExecutor executor, String table, String hubId) {
+    MessageSearch(SqlExecutor executor, String table, EntityTable entities) {
         this.executor = executor;
         this.snapshots = executor.forLongWork();
         this.table = table;
-        this.queues = SECTIONS.stream().map((section) -> TextDigest.hex(hubId, section.name())).toList();
+        this.entities = entities;
+        this.queues = SECTIONS.stream().map((section) -> TextDigest.hex(entities.hubId(), section.name())).toList();
     }
 
     String queue(Section section) {
@@ -89,8 +95,8 @@ final class MessageSearch {
         }
     }
 
-    @Nullable List<MessageRow> findInSnapshot(ErasureSelector selector, Predicate<MessageRow> selected) {
-        Lookup lookup = new Lookup(selector, selected);
+    @Nullable Snapshot findInSnapshot(ErasureSelector selector, List<String> prefixes, Predicate<MessageRow> selected) {
+        Lookup lookup = new Lookup(selector, prefixes, selected);
         this.lookups.add(lookup);
         synchronized (this.snapshotLock) {
             if (this.lookups.contains(lookup)) {
@@ -111,7 +117,8 @@ final class MessageSearch {
     /** Return whether no scan has to follow. */
     private boolean lookUp(List<Lookup> batch, int size) {
         Sql filter = filterOf(batch.stream().map((lookup) -> lookup.selector).toList());
-        List<MessageRow> all = this.executor.execute((session) -> readAtOnce(session, filter, size)).orElse(null);
+        List<MessageRow> all = this.executor.execute((session) -> readAtOnce(session, batch, filter, size))
+            .orElse(null);
         if (all != null) {
             batch.forEach((lookup) -> lookup.add(all));
         }
@@ -124,7 +131,7 @@ final class MessageSearch {
     private boolean readSnapshot(SqlSession session, List<Lookup> batch, Sql filter, int size) throws SQLException {
         // The executor repeats this method after a conflict.
         batch.forEach(Lookup::clear);
-        session.beginSnapshot();
+        beginSnapshot(session, batch);
         for (Section section : SECTIONS) {
             Position next = Position.START;
             while (!next.equals(Position.END) && batch.stream().anyMatch(Lookup::isOpen)) {
@@ -135,6 +142,25 @@ final class MessageSearch {
             }
         }
         return true;
+    }
+
+    /** Begin a snapshot, and read the first entity with each prefix in it. */
+    private void beginSnapshot(SqlSession session, List<Lookup> batch) throws SQLException {
+        session.beginSnapshot();
+        Dialect dialect = session.dialect();
+        List<String> prefixes = batch.stream().flatMap((lookup) -> lookup.prefixes.stream()).toList();
+        List<ChildKey> found = new ArrayList<>();
+        for (List<String> part : session.split(prefixes, (_) -> 0)) {
+            Sql sql = new Sql(dialect.byIndex());
+            for (int i = 0; i < part.size(); i++) {
+                sql.add((i > 0) ? " union all " : "")
+                    .add("select child_key from (select child_key from " + dialect.byPrimaryKey(this.entities.name()))
+                    .add(this.entities.wherePrefix(dialect, part.get(i), null, 1))
+                    .add(") e" + i);
+            }
+            found.addAll(session.query(sql, (row) -> ChildKey.of(row.getString(1))));
+        }
+        batch.forEach((lookup) -> lookup.entities = found);
     }
 
     private boolean scan(List<Search> searches) {
@@ -164,13 +190,15 @@ final class MessageSearch {
     }
 
     /** Return all matches if the hub has few messages, which saves most round trips. */
-    private Optional<List<MessageRow>> readAtOnce(SqlSession session, Sql filter, int size) throws SQLException {
+    private Optional<List<MessageRow>> readAtOnce(SqlSession session, List<Lookup> batch, Sql filter, int size)
+            throws SQLException {
         Dialect dialect = session.dialect();
         Sql from = new Sql(" from " + this.table + " where ").in("queue", this.queues);
         if (session.exists(
                 new Sql(dialect.byIndex() + "select 1").add(from).add(" order by queue" + dialect.rowAfter(size)))) {
             return Optional.empty();
         }
+        beginSnapshot(session, batch);
         return Optional.of(read(session, from.add(filter))).filter((rows) -> rows.size() < PAGE.get());
     }
 
@@ -283,9 +311,13 @@ final class MessageSearch {
 
         private final ErasureSelector selector;
 
+        private final List<String> prefixes;
+
         private final Predicate<MessageRow> selected;
 
         private final List<MessageRow> rows = new ArrayList<>();
+
+        private List<ChildKey> entities = List.of();
 
         /** Excludes pauses, because all of them remain until the last search. */
         private int messages;
@@ -294,8 +326,9 @@ final class MessageSearch {
 
         private volatile @Nullable RuntimeException failure;
 
-        Lookup(ErasureSelector selector, Predicate<MessageRow> selected) {
+        Lookup(ErasureSelector selector, List<String> prefixes, Predicate<MessageRow> selected) {
             this.selector = selector;
+            this.prefixes = prefixes;
             this.selected = selected;
         }
 
@@ -326,11 +359,11 @@ final class MessageSearch {
             this.complete = isOpen();
         }
 
-        @Nullable List<MessageRow> result() {
+        @Nullable Snapshot result() {
             if (this.failure != null) {
                 throw this.failure;
             }
-            return this.complete ? this.rows : null;
+            return this.complete ? new Snapshot(this.rows, this.entities) : null;
         }
 
     }

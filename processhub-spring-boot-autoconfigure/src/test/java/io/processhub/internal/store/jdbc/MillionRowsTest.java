@@ -29,6 +29,7 @@ import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Write;
 import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.ErasureStore.Snapshot;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
@@ -36,6 +37,8 @@ import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.TransactionalStore.KeyListing;
+import io.processhub.internal.store.jdbc.dialect.EntityTable;
+import io.processhub.internal.store.jdbc.dialect.RowAddresses;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.EntityStore.Entry;
 import io.processhub.runtime.StoredState;
@@ -135,14 +138,17 @@ class MillionRowsTest {
     /** A search reads each message about twice. */
     private static void checkErasure(DataSource database, LongSupplier reads) {
         MessageSearch search = new MessageSearch(new SqlExecutor(database, TestApplications.LONG), "PROCESSHUB_MESSAGE",
-                "hub");
+                new EntityTable("PROCESSHUB_ENTITY", "hub", new RowAddresses(() -> false)));
         long before = reads.getAsLong();
         long begin = System.nanoTime();
         search.search(ErasureSelector.ofPrefix("absent/"), (page) -> assertThat(page).isEmpty());
         System.out.printf("search for an erasure: %.1f s%n", (System.nanoTime() - begin) / 1e9);
         assertThat(reads.getAsLong() - before).isBetween(1L, 2_500_000L);
         before = reads.getAsLong();
-        assertThat(search.findInSnapshot(ErasureSelector.ofPrefix("absent/"), (_) -> true)).isEmpty();
+        Snapshot snapshot = search.findInSnapshot(ErasureSelector.ofPrefix("absent/"),
+                List.of("@entity/", "@entity/absent/"), (_) -> true);
+        assertThat(snapshot.messages()).isEmpty();
+        assertThat(snapshot.entities()).hasSize(1);
         assertThat(reads.getAsLong() - before).isBetween(1L, 2_500_000L);
     }
 

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 
 import io.processhub.ChildKey;
@@ -11,6 +12,7 @@ import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;
 import io.processhub.internal.store.ConditionalEntityStore.Write;
 import io.processhub.runtime.EntityStore.Entry;
+import org.jspecify.annotations.Nullable;
 
 /** The parts of statements for a hub's entities that are the same in all databases. */
 public record EntityTable(String name, String hubId, RowAddresses addresses) {
@@ -29,6 +31,16 @@ public record EntityTable(String name, String hubId, RowAddresses addresses) {
 
     public Sql where(List<ChildKey> keys) {
         return new Sql(" where hub_id = ?", this.hubId).andKeyIn(keys);
+    }
+
+    /** Select a page of the keys with a prefix, in order. It may include other keys. */
+    public Sql wherePrefix(Dialect dialect, String prefix, @Nullable ChildKey after, int limit) {
+        String listIndex = dialect.listIndex();
+        String key = Objects.requireNonNullElse(listIndex, "child_key");
+        return new Sql(" where hub_id = ?", this.hubId)
+            .add(" and " + key + ((after != null) ? " > ?" : " >= ?"), (after != null) ? after.value() : prefix)
+            .add(" and " + key + " < ?", dialect.afterPrefix(prefix))
+            .add(" order by " + ((listIndex != null) ? "" : "hub_id, ") + key + dialect.limit(limit));
     }
 
     public Sql whereKeysOf(List<? extends Write> writes) {
