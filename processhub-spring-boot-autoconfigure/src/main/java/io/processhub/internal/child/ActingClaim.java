@@ -155,7 +155,7 @@ public final class ActingClaim {
         return switch (instance.bean()) {
             case Handover<?> _ -> new HandoverBinding(this.child, source.load(false), instance, this.executionState);
             case AlarmListener _ -> new AlarmBinding(this.child, source.load(false));
-            default -> new StateBinding(this.child, this.executionState::holdsClaim);
+            default -> new StateBinding(this.child, this.executionState::holdsClaim, this.executionState::mayBeFenced);
         };
     }
 

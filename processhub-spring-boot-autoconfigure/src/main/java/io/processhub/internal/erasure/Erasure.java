@@ -144,6 +144,9 @@ public final class Erasure {
             awaitWork(workers, wait, pass);
             List<String> prefixes = this.entities.prefixes();
             boolean anyActive = !this.entities.listActive().isEmpty();
+            if (expectsLateCommits(workers)) {
+                pass.failed(new ProcessHubException("A worker has just been lost, and may still commit messages"));
+            }
             if (this.messages != null) {
                 this.messages.eraseMessages(workers, prefixes, pass);
             }
@@ -175,7 +178,7 @@ public final class Erasure {
     private void awaitWork(ErasureRequests.Exchange workers, Duration wait, Pass pass) {
         long end = Time.after(wait);
         List<ErasureMessage.UnfinishedWork> unfinished = workers.findUnfinished();
-        while (!unfinished.isEmpty() && !Time.hasPassed(end)) {
+        while ((!unfinished.isEmpty() || expectsLateCommits(workers)) && !Time.hasPassed(end)) {
             pause(this.selector);
             unfinished = workers.findUnfinished();
         }
@@ -184,6 +187,12 @@ public final class Erasure {
             pass.failed(
                     new ProcessHubException("The work of child '" + unfinished.getFirst().child() + "' has not ended"));
         }
+    }
+
+    /** No row fences the open transaction of a stateless entity on a frozen worker. */
+    private boolean expectsLateCommits(ErasureRequests.Exchange workers) {
+        return this.messages != null && this.selector.group() == null
+                && workers.hasLostWorkerWithin(this.messages.commitTimeout());
     }
 
     static void pause(ErasureSelector selector) {

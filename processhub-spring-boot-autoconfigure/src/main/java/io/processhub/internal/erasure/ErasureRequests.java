@@ -23,6 +23,8 @@ import io.processhub.internal.protocol.ErasureMessage.Step;
 import io.processhub.internal.protocol.ErasureMessage.UnfinishedWork;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of this member's erasures to workers. Thread-safe. */
 public final class ErasureRequests {
@@ -39,9 +41,19 @@ public final class ErasureRequests {
 
     private final Map<Long, BlockingQueue<ErasureResponse>> pending = new ConcurrentHashMap<>();
 
+    /** The {@link Time#nanos()} at which a worker last left without notice. */
+    private volatile @Nullable Long workerLostAt;
+
     public ErasureRequests(Cluster cluster, ErasureHost host) {
         this.cluster = cluster;
         this.host = host;
+    }
+
+    /** Record the remaining nodes, before the host's workers change. Never blocks. */
+    public void nodesChanged(List<String> nodes) {
+        if (this.host.workers().stream().anyMatch((worker) -> !nodes.contains(worker.node()))) {
+            this.workerLostAt = Time.nanos();
+        }
     }
 
     public void receive(ErasureResponse response) {
@@ -104,6 +116,11 @@ public final class ErasureRequests {
                         (Member worker) -> request(worker, Step.HOLD)))
                 .flatMap((response) -> response.unfinished().stream())
                 .toList();
+        }
+
+        boolean hasLostWorkerWithin(Duration time) {
+            Long lostAt = ErasureRequests.this.workerLostAt;
+            return lostAt != null && Time.since(lostAt).compareTo(time) < 0;
         }
 
         private ErasureResponse request(Member worker, Step step) {

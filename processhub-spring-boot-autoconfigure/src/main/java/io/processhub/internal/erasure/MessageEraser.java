@@ -1,5 +1,6 @@
 package io.processhub.internal.erasure;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +46,10 @@ final class MessageEraser {
 
     long messages() {
         return this.messages;
+    }
+
+    Duration commitTimeout() {
+        return this.store.commitTimeout();
     }
 
     long pauses() {

@@ -100,6 +100,10 @@ final class Erasures {
         return CompletableFuture.supplyAsync(() -> this.requests.runOn(worker, selector), THREADS);
     }
 
+    void nodesChanged(List<String> nodes) {
+        this.requests.nodesChanged(nodes);
+    }
+
     /** Handle a message without blocking. */
     void receive(ErasureMessage message) {
         switch (message) {

@@ -1,5 +1,6 @@
 package io.processhub.internal.store;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -24,6 +25,9 @@ public interface ErasureStore {
      * and without blocking
      */
     @Nullable Snapshot findInSnapshot(ErasureSelector selector, List<String> prefixes, Predicate<MessageRow> selected);
+
+    /** Return how long after its last write a child's transaction can still commit. */
+    Duration commitTimeout();
 
     /**
      * Pass pages of messages and pauses to an action. They include all that concern a

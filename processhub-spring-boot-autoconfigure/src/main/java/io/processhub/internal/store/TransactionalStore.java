@@ -57,7 +57,16 @@ public interface TransactionalStore {
      * Apply changes atomically, and return whether the consumed messages existed.
      * Concurrent calls may share a transaction.
      */
-    boolean commitMessages(List<MessageChange> changes);
+    default boolean commitMessages(List<MessageChange> changes) {
+        return commitMessages(changes, () -> true);
+    }
+
+    /**
+     * Like {@link #commitMessages(List)}, but also return {@code false} and change
+     * nothing unless a condition holds between the last write and the commit.
+     * @param condition is checked on any thread, and must not block
+     */
+    boolean commitMessages(List<MessageChange> changes, BooleanSupplier condition);
 
     /**
      * Ensure that a write whose outcome is unknown does not take effect later.

@@ -30,6 +30,8 @@ public class StateBinding {
 
     private final BooleanSupplier holdsClaim;
 
+    private final BooleanSupplier mayBeFenced;
+
     /**
      * An instance of a child.
      *
@@ -40,12 +42,13 @@ public class StateBinding {
     }
 
     public StateBinding(Child child) {
-        this(child, () -> true);
+        this(child, () -> true, () -> false);
     }
 
-    public StateBinding(Child child, BooleanSupplier holdsClaim) {
+    public StateBinding(Child child, BooleanSupplier holdsClaim, BooleanSupplier mayBeFenced) {
         this.child = child;
         this.holdsClaim = holdsClaim;
+        this.mayBeFenced = mayBeFenced;
     }
 
     /**
@@ -54,6 +57,11 @@ public class StateBinding {
      */
     final boolean isReplacedEntity() {
         return ChildTraits.of(key()).startsOnDemand() && !this.holdsClaim.getAsBoolean();
+    }
+
+    /** Like {@link #isReplacedEntity}, but without waiting for a renewal. */
+    final boolean mayBeReplacedEntity() {
+        return ChildTraits.of(key()).startsOnDemand() && this.mayBeFenced.getAsBoolean();
     }
 
     public final Child child() {

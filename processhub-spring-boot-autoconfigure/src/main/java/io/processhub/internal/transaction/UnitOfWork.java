@@ -424,8 +424,8 @@ public class UnitOfWork {
         if (shared != null && stored != null) {
             adoption = stored.writeIn(shared, changes);
         }
-        else if (shared != null && !changes.messages().isEmpty()
-                && (isStaleSender() || !shared.write(TransactionalStore.Commit.of(changes.messages())))) {
+        else if (shared != null && !changes.messages().isEmpty() && (isStaleSender()
+                || !shared.write(TransactionalStore.Commit.of(changes.messages())) || isStaleSender())) {
             adoption = null;
         }
         if (adoption == null) {
@@ -564,22 +564,39 @@ public class UnitOfWork {
 
     /**
      * No row fences an entity without stored data, which may have been erased meanwhile.
-     * A delivery is fenced by the row of its message.
+     * Its lease must therefore outlast its write. The database limits the time from there
+     * to the commit, and an erasure waits that long for a lost member. A delivery is
+     * fenced by the row of its message.
      */
     private boolean isStaleSender() {
-        return !(this.transaction.trigger() instanceof Trigger.Delivery) && this.child.isReplacedEntity();
+        return !isDelivery() && this.child.isReplacedEntity();
+    }
+
+    private boolean isDelivery() {
+        return this.transaction.trigger() instanceof Trigger.Delivery;
     }
 
     private void commitMessages(List<MessageChange> messages) {
-        if (isStaleSender()) {
-            throw new ChildStateException(this.child.key(),
-                    "the call's messages were not sent, because this instance has lost its claim or lease", null);
+        do {
+            if (isStaleSender()) {
+                throw new ChildStateException(this.child.key(),
+                        "the call's messages were not sent, because this instance has lost its claim or lease", null);
+            }
         }
+        while (!commitUnlessExpired(messages));
+    }
+
+    /** Waiting for a renewal within the transaction would occupy its connection. */
+    private boolean commitUnlessExpired(List<MessageChange> messages) {
         TransactionalStore database = this.child.database();
         try {
+            if (database != null && !isDelivery()) {
+                return database.commitMessages(messages, () -> !this.child.mayBeReplacedEntity());
+            }
             if (database != null && !database.commitMessages(messages)) {
                 throw new NotStoredException("the message has been consumed or canceled in the meantime");
             }
+            return true;
         }
         catch (NotStoredException | IllegalStateException ex) {
             throw new ChildStateException(this.child.key(),

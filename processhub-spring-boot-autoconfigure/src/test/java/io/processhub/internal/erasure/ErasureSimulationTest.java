@@ -351,6 +351,11 @@ class ErasureSimulationTest {
 
         /** The worker receives no more requests, but can still reach the table. */
         void evict(Worker worker) {
+            this.requests.nodesChanged(this.host.workers()
+                .stream()
+                .map(Member::node)
+                .filter(Predicate.not(worker.member.node()::equals))
+                .toList());
             worker.evicted = true;
             worker.loseHold();
         }
@@ -486,7 +491,7 @@ class ErasureSimulationTest {
                 StateBinding.Child child = new StateBinding.Child("hub", CHAT, "chat", checkpoints,
                         new RepeatedFailures(), () -> {
                         });
-                StateBinding sender = new StateBinding(child, () -> !this.evicted);
+                StateBinding sender = new StateBinding(child, () -> !this.evicted, () -> this.evicted);
                 UnitOfWork call = sender.begin("ask()", false, null);
                 call.transaction()
                     .add(new MessageChange.Send(new StoredMessage("late", "late", CHAT.value(),

@@ -1,6 +1,7 @@
 package io.processhub.internal.store.jdbc;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,18 +48,22 @@ final class JdbcErasureStore implements ErasureStore {
 
     private final InstantSource clock;
 
+    private final Duration timeout;
+
     private final MessageSearch search;
 
     private volatile @Nullable EntityRow purgedUpTo;
 
     private volatile long nextPurge = Long.MIN_VALUE;
 
-    JdbcErasureStore(SqlExecutor executor, EntityTable entities, KeyTable keys, String messages, InstantSource clock) {
+    JdbcErasureStore(SqlExecutor executor, EntityTable entities, KeyTable keys, String messages, InstantSource clock,
+            Duration timeout) {
         this.executor = executor;
         this.entities = entities;
         this.keys = keys;
         this.messages = messages;
         this.clock = clock;
+        this.timeout = timeout;
         this.search = new MessageSearch(executor, messages, entities);
     }
 
@@ -66,6 +71,12 @@ final class JdbcErasureStore implements ErasureStore {
     public @Nullable Snapshot findInSnapshot(ErasureSelector selector, List<String> prefixes,
             Predicate<MessageRow> selected) {
         return this.search.findInSnapshot(selector, prefixes, selected);
+    }
+
+    @Override
+    public Duration commitTimeout() {
+        // A database may round its idle timeout up to seconds.
+        return SqlSession.idleTimeBeforeCommit(this.timeout).plusSeconds(1);
     }
 
     @Override

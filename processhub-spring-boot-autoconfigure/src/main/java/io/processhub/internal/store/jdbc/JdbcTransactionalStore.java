@@ -67,7 +67,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     private final JdbcErasureStore erasure;
 
-    private final SharedRequests<Commit, Optional<Boolean>> messageCommits = new SharedRequests<>(this::commitTogether);
+    private final SharedRequests<MessageCommit, Optional<Boolean>> messageCommits = new SharedRequests<>(
+            this::commitTogether);
 
     private final StatementLimit singleCommits = new StatementLimit();
 
@@ -91,6 +92,9 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     public record Settings(Duration timeout, Duration idleTimeout, Duration keyRetention, InstantSource clock) {
     }
 
+    private record MessageCommit(Commit commit, BooleanSupplier condition) {
+    }
+
     /** Create a store. The database is not accessed yet. */
     public JdbcTransactionalStore(DataSource database, DurableTables tables, String hubId, Settings settings) {
         this.executor = new SqlExecutor(database, settings.timeout());
@@ -103,7 +107,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         this.states = new JdbcEntityStore(database, this.entities, settings.timeout());
         this.tables = List.of(this.entities.name(), this.keys.table(), tables.prefix() + "MESSAGE");
         this.erasure = new JdbcErasureStore(SqlExecutor.forBackground(database, settings.timeout()), this.entities,
-                this.keys, tables.prefix() + "MESSAGE", settings.clock());
+                this.keys, tables.prefix() + "MESSAGE", settings.clock(), settings.timeout());
         this.settings = settings;
         this.matcher = new DatabaseMatcher(database, this.executor, settings.timeout());
     }
@@ -189,34 +193,39 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public boolean commit(List<Commit> commits) {
         shrinkBeforePurge(commits);
-        return this.executor.execute((session) -> {
-            if (isOneStatement(session, commits)) {
-                return apply(session, commits);
-            }
-            session.begin();
-            boolean applied = apply(session, commits);
-            if (applied) {
-                session.commit();
-            }
-            return applied;
-        });
+        return this.executor.execute((session) -> isOneStatement(session, commits) ? apply(session, commits)
+                : commitIf(session, commits, () -> true));
+    }
+
+    private boolean commitIf(SqlSession session, List<Commit> commits, BooleanSupplier condition) throws SQLException {
+        session.begin();
+        boolean applied = apply(session, commits) && condition.getAsBoolean();
+        if (applied) {
+            session.commit();
+        }
+        return applied;
     }
 
     @Override
-    public boolean commitMessages(List<MessageChange> changes) {
-        Commit commit = Commit.of(changes);
+    public boolean commitMessages(List<MessageChange> changes, BooleanSupplier condition) {
+        MessageCommit commit = new MessageCommit(Commit.of(changes), condition);
         Optional<Boolean> shared = MessageChange.areIndependent(changes)
                 ? this.messageCommits.execute(commit, MessageChange.sizeOf(changes)) : Optional.empty();
-        return shared.orElseGet(() -> this.singleCommits.run(() -> commit(List.of(commit))));
+        return shared.orElseGet(() -> this.singleCommits.run(() -> commitAll(List.of(commit))));
+    }
+
+    private boolean commitAll(List<MessageCommit> batch) {
+        return this.executor.execute((session) -> commitIf(session, batch.stream().map(MessageCommit::commit).toList(),
+                () -> batch.stream().map(MessageCommit::condition).allMatch(BooleanSupplier::getAsBoolean)));
     }
 
     /**
      * Commit messages, or return nothing if one commit may have caused the rollback of
      * the others.
      */
-    private Optional<Boolean> commitTogether(List<Commit> commits) {
+    private Optional<Boolean> commitTogether(List<MessageCommit> commits) {
         try {
-            return Optional.of(commit(commits)).filter((applied) -> applied || commits.size() == 1);
+            return Optional.of(commitAll(commits)).filter((applied) -> applied || commits.size() == 1);
         }
         catch (NotStoredException ex) {
             if (commits.size() == 1) {

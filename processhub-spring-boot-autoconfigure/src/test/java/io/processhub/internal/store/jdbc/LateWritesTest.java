@@ -109,6 +109,9 @@ class LateWritesTest {
 
     private void verify(DataSource database) {
         install(database);
+        assertThat(this.store.commitMessages(List.of(new MessageChange.Send(message("f", "f"))), () -> false))
+            .isFalse();
+        assertNoTrace();
         for (String prefix : List.of("", "name-")) {
             discardedMessageLeavesNoDeadLetter(send(prefix + "c", "c"));
             discardedMessageCanCommitInParts(send(prefix + "d", "d"));

@@ -334,7 +334,7 @@ public class SqlSession {
      * Return how long a transaction that has locked the hub's rows may be idle. By
      * default, that outlasts the silence timeout and ends before a takeover begins.
      */
-    static Duration idleTimeBeforeCommit(Duration timeout) {
+    public static Duration idleTimeBeforeCommit(Duration timeout) {
         return timeout.plus(timeout.dividedBy(3));
     }
 
