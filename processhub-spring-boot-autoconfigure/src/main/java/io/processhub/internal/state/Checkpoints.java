@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
@@ -52,6 +54,8 @@ public final class Checkpoints {
 
     private final Map<ChildKey, Retained> retained = new ConcurrentHashMap<>();
 
+    private final Map<ChildKey, CompletableFuture<?>> removals = new ConcurrentHashMap<>();
+
     private volatile long nextExpiry = Time.nanos();
 
     private final LongAdder taken = new LongAdder();
@@ -98,6 +102,21 @@ public final class Checkpoints {
     public void recordError(ChildKey key, String error) {
         this.lastErrors.record(Objects.requireNonNull(store().database()), key,
                 entities().clock().instant() + " " + error);
+    }
+
+    /** Record that the empty row of an ended entity is being removed. */
+    void removing(ChildKey key, CompletionStage<?> removal) {
+        CompletableFuture<?> ended = removal.handle((_, _) -> true).toCompletableFuture();
+        this.removals.put(key, ended);
+        var _ = ended.thenRun(() -> this.removals.remove(key, ended));
+    }
+
+    /**
+     * Return a stage after which a row may be opened. A restart keeps its epoch, so a
+     * pending removal would also match the row of the new instance.
+     */
+    CompletionStage<?> afterRemoval(ChildKey key) {
+        return this.removals.getOrDefault(key, CompletableFuture.allOf());
     }
 
     public MemoryBudget memory() {

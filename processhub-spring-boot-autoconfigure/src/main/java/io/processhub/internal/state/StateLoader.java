@@ -86,7 +86,8 @@ public final class StateLoader {
     }
 
     private CompletionStage<HubStores.Opened> open() {
-        return CompletableFuture.completedFuture(this.checkpoints.store()).thenCompose((stores) -> {
+        return this.checkpoints.afterRemoval(this.claim.key()).thenCompose((_) -> {
+            HubStores stores = this.checkpoints.store();
             Lineage lineage = stores.mapOf(this.request.type())
                 .newLineage(this.owner.needsLease())
                 .startedAs(this.request.resumed(), this.request.stoppedAt())
@@ -169,15 +170,16 @@ public final class StateLoader {
         CompletionStage<HubStores.Opened> opening = this.lastOpening;
         ChildState state = this.loaded;
         if (state != null && !state.isInMap()) {
-            var _ = state.removeIfEmpty(true);
+            this.checkpoints.removing(this.claim.key(), state.removeIfEmpty(true));
         }
-        else if (opening != null) {
-            opening.thenAccept((opened) -> {
+        else if (opening != null && this.checkpoints.store().isDurable(this.request.type())) {
+            this.checkpoints.removing(this.claim.key(), opening.<Boolean>thenCompose((opened) -> {
                 if (opened.store() instanceof StateRow row && opened.entry().epoch() == this.claim.epoch()
                         && !opened.entry().hasContent()) {
-                    row.delete(this.claim.key(), this.claim.epoch());
+                    return row.delete(this.claim.key(), this.claim.epoch()).thenApply((_) -> true);
                 }
-            });
+                return CompletableFuture.completedFuture(false);
+            }));
         }
     }
 
