@@ -1,6 +1,7 @@
 package io.processhub.internal.transaction;
 
 import java.sql.Connection;
+import java.sql.Statement;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -39,9 +42,15 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.function.ThrowingConsumer;
 
 import static io.processhub.internal.transaction.Accounts.script;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,6 +61,8 @@ import static org.awaitility.Awaitility.await;
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConnectionCompatibilityClusterTest {
+
+    private static final String IDLE_TIMEOUT = "show idle_in_transaction_session_timeout";
 
     /** The check that the next invocation of each callback runs. */
     private static final Map<String, Runnable> checks = new ConcurrentHashMap<>();
@@ -101,15 +112,35 @@ class ConnectionCompatibilityClusterTest {
 
     @Test
     void callbacksOfAMoveCanCastALazyConnection() throws Exception {
+        Runnable move = prepareMove();
+        FutureTask<?> ready = castsIn("readyToMove", false);
+        FutureTask<?> export = castsIn("exportState", false);
+        move.run();
+        assertPasses(ready);
+        assertPasses(export);
+    }
+
+    @Test
+    void idleTimeoutOfAMovesCallbackSurvivesARollbackToASavepoint() throws Exception {
+        Runnable move = prepareMove();
+        FutureTask<?> check = withEachKind((source) -> LazyConnections.observed(new DataSourceTransactionManager(source))
+            .executeWithoutResult((status) -> {
+                Object savepoint = status.createSavepoint();
+                new JdbcTemplate(source).execute("select 1");
+                status.rollbackToSavepoint(savepoint);
+                assertThat(new JdbcTemplate(source).queryForObject(IDLE_TIMEOUT, String.class)).isNotEqualTo("0");
+            }));
+        checks.put("exportState", check);
+        move.run();
+        assertPasses(check);
+    }
+
+    private Runnable prepareMove() {
         String id = this.cluster.start("casting", null).id();
         List<TestMember> members = this.cluster.kit().members();
         TestMember other = members.get(1 - members.indexOf(this.cluster.kit().awaitRunning(id)));
         this.cluster.hub().ask(id, "ready?", String.class).join();
-        FutureTask<?> ready = castsIn("readyToMove", false);
-        FutureTask<?> export = castsIn("exportState", false);
-        this.cluster.hub().move(id, other.hub().localMember().id()).join();
-        assertPasses(ready);
-        assertPasses(export);
+        return () -> this.cluster.hub().move(id, other.hub().localMember().id()).join();
     }
 
     @Tag("long")
@@ -154,6 +185,82 @@ class ConnectionCompatibilityClusterTest {
         }, true);
         this.cluster.hub().send(this.cluster.create("serial").message((_) -> check.run()));
         assertPasses(check);
+    }
+
+    /** The hub first sees a manager that is not a bean when the code reads its state. */
+    @Test
+    void stateCanBeReadWhileATransactionAwareConnectionIsOpen() throws Exception {
+        DataSource source = new LazyConnectionDataSourceProxy(this.unpooled);
+        TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(source));
+        transaction.setReadOnly(true);
+        this.cluster.create("durable").call().plain(script((account) -> transaction.executeWithoutResult((_) -> {
+            ThrowingConsumer<DataSource> read = (aware) -> {
+                try (Connection connection = aware.getConnection(); Statement statement = connection.createStatement()) {
+                    statement.execute("select 1");
+                    account.amounts();
+                }
+            };
+            read.accept(new TransactionAwareDataSourceProxy(source));
+            new JdbcTemplate(source).execute("select 1");
+        })));
+    }
+
+    /** MyBatis retains a connection in this way. */
+    @Test
+    void connectionThatAListenerRetainsIsProtectedAndCanBeReleased() throws Exception {
+        FutureTask<?> check = withEachKind((source) -> {
+            AtomicReference<Connection> retained = new AtomicReference<>();
+            DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
+            manager.addListener(new TransactionExecutionListener() {
+                @Override
+                public void afterBegin(TransactionExecution transaction, Throwable failure) {
+                    retained.set(DataSourceUtils.getConnection(source));
+                }
+            });
+            ThrowingConsumer<Connection> use = (connection) -> {
+                try (Statement statement = connection.createStatement()) {
+                    DataSourceUtils.applyTransactionTimeout(statement, source);
+                    try (var result = statement.executeQuery(IDLE_TIMEOUT)) {
+                        assertThat(result.next()).isTrue();
+                        assertThat(result.getString(1)).isNotEqualTo("0");
+                    }
+                }
+                DataSourceUtils.releaseConnection(connection, source);
+                assertThat(connection.isClosed()).isFalse();
+            };
+            LazyConnections.observed(manager).executeWithoutResult((_) -> use.accept(retained.get()));
+        });
+        this.cluster.create("durable").call().plain(script((_) -> check.run()));
+        assertPasses(check);
+    }
+
+    @Test
+    void lazyConnectionOfAReceiverIsResumedAndFinallyClosed() throws Exception {
+        FutureTask<?> check = withEachKind(ThrowingConsumer.<DataSource>of((source) -> {
+            DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
+            TransactionTemplate outer = LazyConnections.observed(manager);
+            outer.setReadOnly(true);
+            JdbcTemplate jdbc = new JdbcTemplate(source);
+            Connection used = outer.execute((_) -> {
+                Connection connection = DataSourceUtils.getConnection(source);
+                for (String propagation : List.of("REQUIRES_NEW", "NOT_SUPPORTED", "NESTED", "REQUIRED")) {
+                    TransactionTemplate inner = new TransactionTemplate(manager, outer);
+                    inner.setPropagationBehaviorName("PROPAGATION_" + propagation);
+                    inner.executeWithoutResult((_) -> jdbc.execute("select 1"));
+                    assertThat(DataSourceUtils.getConnection(source)).as(propagation).isSameAs(connection);
+                }
+                return connection;
+            });
+            assertThat(used.isClosed()).isTrue();
+            assertThat(TransactionSynchronizationManager.hasResource(source)).isFalse();
+        }));
+        this.cluster.hub().send(this.cluster.create("serial").message((_) -> check.run()));
+        assertPasses(check);
+    }
+
+    private FutureTask<?> withEachKind(Consumer<DataSource> work) {
+        return new FutureTask<>(
+                () -> Stream.of(LazyConnections.values()).forEach((kind) -> kind.with(this.unpooled, work)), true);
     }
 
     private static FutureTask<?> castsIn(String callback, boolean readOnly) {

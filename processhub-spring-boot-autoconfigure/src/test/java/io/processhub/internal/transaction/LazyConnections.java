@@ -28,18 +28,24 @@ enum LazyConnections {
     POOLED;
 
     void inTransaction(DataSource target, boolean readOnly, Consumer<DataSource> work) {
+        with(target, (source) -> {
+            TransactionTemplate transaction = observed(new DataSourceTransactionManager(source));
+            transaction.setReadOnly(readOnly);
+            transaction.executeWithoutResult((_) -> work.accept(source));
+        });
+    }
+
+    void with(DataSource target, Consumer<DataSource> work) {
         DataSource lazy = new LazyConnectionDataSourceProxy(target);
         try (HikariDataSource pool = new HikariDataSource()) {
             pool.setDataSource(lazy);
-            pool.setMaximumPoolSize(1);
+            pool.setMinimumIdle(1);
             DataSource source = switch (this) {
                 case NESTED -> new LazyConnectionDataSourceProxy(lazy);
                 case ADVISED -> advised(lazy);
                 case POOLED -> pool;
             };
-            TransactionTemplate transaction = observed(new DataSourceTransactionManager(source));
-            transaction.setReadOnly(readOnly);
-            transaction.executeWithoutResult((_) -> work.accept(source));
+            work.accept(source);
         }
     }
 
