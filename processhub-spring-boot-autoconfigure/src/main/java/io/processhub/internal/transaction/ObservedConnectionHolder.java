@@ -57,7 +57,7 @@ final class ObservedConnectionHolder extends ConnectionHolder implements ThreadT
      * class or is older than the transaction.
      * @param resources the resources that this transaction has bound to the thread
      */
-    static void install(TransactionExecution execution, List<Object> resources) {
+    static void install(@Nullable TransactionExecution execution, List<?> resources) {
         if (!(execution instanceof DefaultTransactionStatus status
                 && status.getTransaction() instanceof JdbcTransactionObjectSupport transaction
                 && transaction.hasConnectionHolder())) {
@@ -72,8 +72,8 @@ final class ObservedConnectionHolder extends ConnectionHolder implements ThreadT
     /**
      * Register callbacks for the use of a bound holder, unless it has a custom class.
      * @param beforeFirstRequest runs before code first obtains the connection
-     * @param beforeStatement runs before a statement that applies the transaction's
-     * timeout
+     * @param beforeStatement runs before a savepoint, and before a statement that applies
+     * the transaction's timeout
      */
     static void listen(ConnectionHolder original, Runnable beforeFirstRequest, Runnable beforeStatement) {
         if (original.getClass() == ConnectionHolder.class) {
@@ -122,17 +122,22 @@ final class ObservedConnectionHolder extends ConnectionHolder implements ThreadT
     /** Called for each statement, even by libraries that retain the connection. */
     @Override
     public boolean hasTimeout() {
+        reportStatement();
+        return this.original.hasTimeout();
+    }
+
+    /** A rollback to the savepoint would undo an idle timeout that is set after it. */
+    @Override
+    public Savepoint createSavepoint() throws SQLException {
+        reportStatement();
+        return this.original.createSavepoint();
+    }
+
+    private void reportStatement() {
         CodeTimeout.beforeSql();
         if (this.beforeStatement != null) {
             this.beforeStatement.run();
         }
-        return this.original.hasTimeout();
-    }
-
-    @Override
-    public Savepoint createSavepoint() throws SQLException {
-        CodeTimeout.beforeSql();
-        return this.original.createSavepoint();
     }
 
     @Override

@@ -206,8 +206,14 @@ final class TransactionConnection implements TransactionSynchronization {
             wrap(holder, ConnectionProxy.class.getClassLoader(), ConnectionProxy.class);
         }
         else if (isJpaUnconnected() || !wrapInSameClass(holder)) {
-            ObservedConnectionHolder.listen(holder, () -> beforeFirstRequest(holder), this::join);
+            listen(holder);
         }
+    }
+
+    private void listen(ConnectionHolder holder) {
+        // The transaction creates savepoints through its own reference to the holder.
+        ObservedConnectionHolder.install(this.execution, this.holders);
+        ObservedConnectionHolder.listen(holder, () -> beforeFirstRequest(holder), this::join);
     }
 
     private boolean isJpaUnconnected() {
