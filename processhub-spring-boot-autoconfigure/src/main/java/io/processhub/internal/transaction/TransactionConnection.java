@@ -65,7 +65,7 @@ final class TransactionConnection implements TransactionSynchronization {
 
     /**
      * Whether the application can cast a lazy connection to its original class. Otherwise
-     * it receives a {@link ConnectionProxy}, which no statement can bypass.
+     * it receives a {@link ConnectionProxy}, which also observes plain JDBC.
      */
     private boolean preservesClass;
 
@@ -204,6 +204,10 @@ final class TransactionConnection implements TransactionSynchronization {
     private void joinAtFirstUse(ConnectionHolder holder) {
         if (!this.preservesClass) {
             wrap(holder, ConnectionProxy.class.getClassLoader(), ConnectionProxy.class);
+            if (holder.isOpen()) {
+                // Code that already has the connection bypasses the proxy.
+                listen(holder);
+            }
         }
         else if (isJpaUnconnected() || !wrapInSameClass(holder)) {
             listen(holder);
@@ -222,7 +226,7 @@ final class TransactionConnection implements TransactionSynchronization {
 
     /** The request makes Hibernate obtain its connection, which may itself be lazy. */
     private void beforeFirstRequest(ConnectionHolder holder) {
-        if (this.resolved || this.released) {
+        if (this.resolved || this.released || !this.preservesClass) {
             return;
         }
         if (mayBeLazy(holder)) {
@@ -234,12 +238,13 @@ final class TransactionConnection implements TransactionSynchronization {
     }
 
     /**
-     * Wrap the connection if it is a JDK proxy, and return whether it is. Proxies with
-     * the same class loader and interfaces have the same class.
+     * Wrap the connection if it is a JDK proxy that is not in use, and return whether it
+     * was wrapped. Proxies with the same class loader and interfaces have the same class.
      */
     private boolean wrapInSameClass(ConnectionHolder holder) {
         Class<?> type = holder.getConnection().getClass();
-        if (!Proxy.isProxyClass(type)) {
+        // TransactionAwareDataSourceProxy closes a connection that is not the holder's.
+        if (!Proxy.isProxyClass(type) || holder.isOpen()) {
             return false;
         }
         wrap(holder, type.getClassLoader(), type.getInterfaces());
@@ -248,7 +253,7 @@ final class TransactionConnection implements TransactionSynchronization {
 
     private void wrap(ConnectionHolder holder, @Nullable ClassLoader loader, Class<?>... interfaces) {
         ConnectionHandle handle = Objects.requireNonNull(holder.getConnectionHandle());
-        Connection original = this.preservesClass ? holder.getConnection() : null;
+        Connection original = (this.preservesClass || holder.isOpen()) ? holder.getConnection() : null;
         Object observed = Proxy.newProxyInstance(loader, interfaces, (proxy, method, arguments) -> {
             if (FIRST_USE.contains(method.getName())) {
                 CodeTimeout.beforeSql();
@@ -259,7 +264,7 @@ final class TransactionConnection implements TransactionSynchronization {
                     join();
                 }
             }
-            if (original == null && method.getName().equals("getTargetConnection")) {
+            if (!this.preservesClass && method.getName().equals("getTargetConnection")) {
                 return DataSourceUtils.getTargetConnection(handle.getConnection());
             }
             return switch (method.getName()) {
