@@ -51,7 +51,8 @@ public final class ErasureRequests {
 
     /** Record the remaining nodes, before the host's workers change. Never blocks. */
     public void nodesChanged(List<String> nodes) {
-        if (this.host.workers().stream().anyMatch((worker) -> !nodes.contains(worker.node()))) {
+        // This member has no node until its first notification has been processed.
+        if (this.host.workers().stream().map(Member::node).anyMatch((id) -> !id.isEmpty() && !nodes.contains(id))) {
             this.workerLostAt = Time.nanos();
         }
     }

@@ -23,6 +23,7 @@ import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.transaction.AccountCluster;
+import io.processhub.support.H2Databases;
 import io.processhub.support.SmallSizes;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static io.processhub.internal.erasure.Chats.MARKER;
 import static io.processhub.internal.erasure.Chats.TENANT;
@@ -132,6 +134,22 @@ class ErasureClusterTest {
             await().until(() -> hub.entities(Chat.class, Chats.Text.class).find("later").isPresent());
             assertThat(get(caller.erase(ErasureSelector.ofEntity("chat", "later"))).entities()).isOne();
 
+        }
+    }
+
+    @Test
+    void crashCountsAsALostWorkerButAStartDoesNot() {
+        try (AccountCluster cluster = new AccountCluster(H2Databases.url())) {
+            Object run = ReflectionTestUtils.getField(cluster.bean(LocalHub.class), "run");
+            Object erasures = ReflectionTestUtils.getField(run, "erasures");
+            ErasureRequests requests = (ErasureRequests) ReflectionTestUtils.getField(erasures, "requests");
+            ErasureRequests.Exchange workers = requests.new Exchange(ErasureSelector.ofPrefix(TENANT));
+            await().until(() -> cluster.hub().members().size() == 2);
+            assertThat(workers.hasLostWorkerWithin(LATER)).isFalse();
+
+            cluster.kit().kill(cluster.kit().members().getLast());
+            await().until(() -> cluster.hub().members().size() == 1);
+            assertThat(workers.hasLostWorkerWithin(LATER)).isTrue();
         }
     }
 
