@@ -64,7 +64,7 @@ public interface TransactionalStore {
     /**
      * Like {@link #commitMessages(List)}, but also return {@code false} and change
      * nothing unless a condition holds between the last write and the commit.
-     * @param condition is checked on any thread, and must not block
+     * @param condition is checked on any thread, and delays other commits if it blocks
      */
     boolean commitMessages(List<MessageChange> changes, BooleanSupplier condition);
 

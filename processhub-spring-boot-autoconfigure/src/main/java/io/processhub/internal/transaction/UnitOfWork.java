@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -576,22 +577,26 @@ public class UnitOfWork {
         return this.transaction.trigger() instanceof Trigger.Delivery;
     }
 
+    /**
+     * Waiting for a renewal within the transaction occupies its connection, so only the
+     * second attempt does that. On a slow database, the lease could expire during each.
+     */
     private void commitMessages(List<MessageChange> messages) {
-        do {
-            if (isStaleSender()) {
-                throw new ChildStateException(this.child.key(),
-                        "the call's messages were not sent, because this instance has lost its claim or lease", null);
-            }
+        if (!commitUnless(messages, this.child::mayBeReplacedEntity)
+                && !commitUnless(messages, this.child::isReplacedEntity)) {
+            throw new ChildStateException(this.child.key(),
+                    "the call's messages were not sent, because this instance has lost its claim or lease", null);
         }
-        while (!commitUnlessExpired(messages));
     }
 
-    /** Waiting for a renewal within the transaction would occupy its connection. */
-    private boolean commitUnlessExpired(List<MessageChange> messages) {
+    private boolean commitUnless(List<MessageChange> messages, BooleanSupplier replaced) {
+        if (isStaleSender()) {
+            return false;
+        }
         TransactionalStore database = this.child.database();
         try {
             if (database != null && !isDelivery()) {
-                return database.commitMessages(messages, () -> !this.child.mayBeReplacedEntity());
+                return database.commitMessages(messages, () -> !replaced.getAsBoolean());
             }
             if (database != null && !database.commitMessages(messages)) {
                 throw new NotStoredException("the message has been consumed or canceled in the meantime");

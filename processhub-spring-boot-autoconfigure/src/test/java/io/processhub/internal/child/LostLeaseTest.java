@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
@@ -159,6 +160,26 @@ class LostLeaseTest {
         finally {
             call.end();
         }
+    }
+
+    @Test
+    void leaseThatLapsesDuringEveryWriteOnlyDelaysTheMessages() {
+        start("idle");
+        AtomicInteger lapses = new AtomicInteger();
+
+        send(new StateBinding(this.entity.state().child(), () -> true, () -> lapses.incrementAndGet() < 10));
+
+        assertThat(messages()).containsExactly("a");
+        assertThat(lapses).as("writes that were rolled back").hasValue(1);
+    }
+
+    @Test
+    void separateCommitTakesNoConnectionWithoutALease() {
+        start("idle");
+        this.delays.add(this::loseLease);
+
+        assertThat(this.store.commitMessages(List.of(new MessageChange.Cancel("a")), () -> false)).isFalse();
+        assertThat(this.delays).hasSize(1);
     }
 
     @Test

@@ -211,7 +211,12 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         MessageCommit commit = new MessageCommit(Commit.of(changes), condition);
         Optional<Boolean> shared = MessageChange.areIndependent(changes)
                 ? this.messageCommits.execute(commit, MessageChange.sizeOf(changes)) : Optional.empty();
-        return shared.orElseGet(() -> this.singleCommits.run(() -> commitAll(List.of(commit))));
+        // An expired lease fails a whole batch, and would fail each part of it again.
+        return shared.orElseGet(() -> condition.getAsBoolean() && commitAlone(commit));
+    }
+
+    private boolean commitAlone(MessageCommit commit) {
+        return this.singleCommits.run(() -> commitAll(List.of(commit)));
     }
 
     private boolean commitAll(List<MessageCommit> batch) {
