@@ -25,7 +25,8 @@ import org.springframework.util.ReflectionUtils;
  * pool. {@link #getConnection()} reports nothing, because Spring also calls it after a
  * statement and after the transaction.
  * <p>
- * All state remains in the original holder, which a transaction manager may have retained.
+ * All state remains in the original holder, which a transaction manager may have
+ * retained.
  */
 final class ObservedConnectionHolder extends ConnectionHolder implements ThreadTransactions.ResourceView {
 

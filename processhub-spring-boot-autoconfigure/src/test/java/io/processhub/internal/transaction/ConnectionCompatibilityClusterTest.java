@@ -71,10 +71,9 @@ class ConnectionCompatibilityClusterTest {
 
     private final DataSource unpooled = new DriverManagerDataSource(this.database.url());
 
-    private final AccountCluster cluster = new AccountCluster(this.database.url(),
-            List.of(Application.class), "processhub.migration.strategy=hot-swap",
-            "processhub.migration.hot-swap.handover=true", "processhub.migration.hot-swap.handover-data-wait=1m",
-            "processhub.messages.receivers.serial.timeout=10m");
+    private final AccountCluster cluster = new AccountCluster(this.database.url(), List.of(Application.class),
+            "processhub.migration.strategy=hot-swap", "processhub.migration.hot-swap.handover=true",
+            "processhub.migration.hot-swap.handover-data-wait=1m", "processhub.messages.receivers.serial.timeout=10m");
 
     @AfterAll
     void stop() {
@@ -123,13 +122,15 @@ class ConnectionCompatibilityClusterTest {
     @Test
     void idleTimeoutOfAMovesCallbackSurvivesARollbackToASavepoint() throws Exception {
         Runnable move = prepareMove();
-        FutureTask<?> check = withEachKind((source) -> LazyConnections.observed(new DataSourceTransactionManager(source))
-            .executeWithoutResult((status) -> {
-                Object savepoint = status.createSavepoint();
-                new JdbcTemplate(source).execute("select 1");
-                status.rollbackToSavepoint(savepoint);
-                assertThat(new JdbcTemplate(source).queryForObject(IDLE_TIMEOUT, String.class)).isNotEqualTo("0");
-            }));
+        FutureTask<?> check = withEachKind(
+                (source) -> LazyConnections.observed(new DataSourceTransactionManager(source))
+                    .executeWithoutResult((status) -> {
+                        Object savepoint = status.createSavepoint();
+                        new JdbcTemplate(source).execute("select 1");
+                        status.rollbackToSavepoint(savepoint);
+                        assertThat(new JdbcTemplate(source).queryForObject(IDLE_TIMEOUT, String.class))
+                            .isNotEqualTo("0");
+                    }));
         checks.put("exportState", check);
         move.run();
         assertPasses(check);
@@ -179,8 +180,8 @@ class ConnectionCompatibilityClusterTest {
         RetainingManager manager = new RetainingManager(this.unpooled);
         TransactionTemplate transaction = LazyConnections.observed(manager);
         FutureTask<?> check = new FutureTask<>(() -> {
-            assertThatExceptionOfType(UnexpectedRollbackException.class).isThrownBy(
-                    () -> transaction.executeWithoutResult((_) -> manager.open.forEach(ConnectionHolder::setRollbackOnly)));
+            assertThatExceptionOfType(UnexpectedRollbackException.class).isThrownBy(() -> transaction
+                .executeWithoutResult((_) -> manager.open.forEach(ConnectionHolder::setRollbackOnly)));
             assertThat(manager.open).isEmpty();
         }, true);
         this.cluster.hub().send(this.cluster.create("serial").message((_) -> check.run()));
@@ -195,7 +196,8 @@ class ConnectionCompatibilityClusterTest {
         transaction.setReadOnly(true);
         this.cluster.create("durable").call().plain(script((account) -> transaction.executeWithoutResult((_) -> {
             ThrowingConsumer<DataSource> read = (aware) -> {
-                try (Connection connection = aware.getConnection(); Statement statement = connection.createStatement()) {
+                try (Connection connection = aware.getConnection();
+                        Statement statement = connection.createStatement()) {
                     statement.execute("select 1");
                     account.amounts();
                 }
@@ -276,8 +278,10 @@ class ConnectionCompatibilityClusterTest {
             // Establishes the types without the hub, and loads the classes.
             kind.inTransaction(target, readOnly, (source) -> assertType(kind, source));
         }
-        return new FutureTask<>(() -> Stream.of(LazyConnections.values())
-            .forEach((kind) -> kind.inTransaction(target, readOnly, (source) -> assertType(kind, source))), true);
+        return new FutureTask<>(
+                () -> Stream.of(LazyConnections.values())
+                    .forEach((kind) -> kind.inTransaction(target, readOnly, (source) -> assertType(kind, source))),
+                true);
     }
 
     private static void assertType(LazyConnections kind, DataSource source) {
