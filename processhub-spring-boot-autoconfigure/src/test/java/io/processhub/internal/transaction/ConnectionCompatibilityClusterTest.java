@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 import org.springframework.aop.framework.Advised;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -148,7 +149,7 @@ class ConnectionCompatibilityClusterTest {
     @Test
     void promotionCanCastALazyConnection() throws Exception {
         try (TestDatabase server = TestDatabase.postgres();
-                AccountCluster replicas = new AccountCluster(server.url(), List.of(Application.class),
+                AccountCluster replicas = new AccountCluster(server.url(), List.of(WithoutEntities.class),
                         "processhub.redundancy.strategy=replication",
                         "processhub.redundancy.replication.model=active-passive")) {
             Moving.created.set(0);
@@ -329,6 +330,12 @@ class ConnectionCompatibilityClusterTest {
 
     @Import({ Accounts.class, Source.class, Moving.class })
     static class Application {
+
+    }
+
+    @EnableAutoConfiguration
+    @Import(Moving.class)
+    static class WithoutEntities {
 
     }
 
