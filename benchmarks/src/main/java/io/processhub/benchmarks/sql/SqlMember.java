@@ -94,6 +94,8 @@ public class SqlMember {
 
         long lastDepositAt();
 
+        long processId();
+
     }
 
     /** An ordinary child that does nothing. */
@@ -178,6 +180,11 @@ public class SqlMember {
         @Override
         public long lastDepositAt() {
             return this.lastDepositAt;
+        }
+
+        @Override
+        public long processId() {
+            return ProcessHandle.current().pid();
         }
 
     }

@@ -32,8 +32,8 @@ record Workloads(ProcessHubOperations hub, JdbcTemplate jdbc, TransactionTemplat
     void offer(Console console) {
         console.on("prepare", (_) -> prepare())
             .on("rate",
-                    (words) -> new Callers((id) -> deposit(words.get(0), words.get(1), id), IDS).measure(64,
-                            Long.parseLong(words.get(2))))
+                    (words) -> new Callers((id) -> deposit(words.get(0), words.get(1), id), idsOf(words.get(1)))
+                        .measure(64, Long.parseLong(words.get(2))))
             .on("latency", (words) -> latency(Integer.parseInt(words.getFirst())))
             .on("fill", (_) -> fill());
     }
@@ -48,13 +48,20 @@ record Workloads(ProcessHubOperations hub, JdbcTemplate jdbc, TransactionTemplat
             .size();
     }
 
-    private long deposit(String system, String workload, String spread) {
+    /** A single ID is on the other member, because a local one is twice as fast. */
+    private List<String> idsOf(String workload) {
+        if (!List.of("one", "keyed").contains(workload)) {
+            return IDS;
+        }
+        return List.of(IDS.stream()
+            .filter((id) -> this.hub.entity(Purse.class, id).processId() != ProcessHandle.current().pid())
+            .findFirst()
+            .orElseThrow());
+    }
+
+    private long deposit(String system, String workload, String existing) {
         String unique = Long.toString(ThreadLocalRandom.current().nextLong());
-        String id = switch (workload) {
-            case "one", "keyed" -> IDS.get(0);
-            case "new" -> unique;
-            default -> spread;
-        };
+        String id = workload.equals("new") ? unique : existing;
         if (system.equals("sql")) {
             return this.transactions.execute((_) -> depositInSql(workload, id, unique));
         }
