@@ -127,7 +127,12 @@ public final class MessagePoller implements DueWork.Source {
         }
         findReceivers(database.messages(), this.inboxes.now());
         if (check) {
-            this.backlog = database.messages().backlog(this.inboxes.now());
+            MessageStore.Backlog measured = database.messages().backlog(this.inboxes.now());
+            if (measured.due() > 0 && this.backlog.due() == 0) {
+                // Health must not show a backlog without the pause that causes it.
+                this.inboxes.pauses().current();
+            }
+            this.backlog = measured;
             this.unpolled = Duration.ZERO;
             this.stalls.measured(this.backlog.age());
             this.attempts.giveUpLost();
