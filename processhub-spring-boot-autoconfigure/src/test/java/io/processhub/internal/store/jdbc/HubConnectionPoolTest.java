@@ -4,7 +4,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -12,6 +14,7 @@ import javax.sql.DataSource;
 import io.processhub.internal.store.jdbc.session.HubConnectionPool;
 import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
+import io.processhub.internal.time.Time;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
@@ -44,6 +47,76 @@ class HubConnectionPoolTest {
 
             await().untilAsserted(() -> assertThat(served).containsExactly("a", "b", "c", "d", "message", "e"));
         }
+    }
+
+    @Test
+    void aLateConnectionIsNotClosedInFavorOfAnUnfinishedLogin() throws SQLException {
+        try (HangingLogins driver = new HangingLogins(true);
+                HubConnectionPool pool = driver.pool(1, Duration.ofSeconds(1))) {
+            pool.awaitFirstConnection();
+
+            assertThat(driver.first.join().isClosed()).isFalse();
+        }
+    }
+
+    @Test
+    void anIdleConnectionIsCheckedWithoutWaitingForAnUnfinishedLogin() {
+        try (HangingLogins driver = new HangingLogins(false);
+                HubConnectionPool pool = driver.pool(2, Duration.ofHours(1))) {
+            pool.awaitFirstConnection();
+            await().until(driver.secondBegan::isDone);
+            Time.advance(Duration.ofSeconds(10));
+
+            CompletableFuture<String> result = CompletableFuture.supplyAsync(
+                    () -> new SqlExecutor(pool, TestApplications.LONG).execute((_) -> "served"),
+                    Thread::startVirtualThread);
+
+            await().untilAsserted(() -> assertThat(result).isCompletedWithValue("served"));
+        }
+    }
+
+    /** Completes only the first login until it is closed. */
+    private static final class HangingLogins extends DriverManagerDataSource implements AutoCloseable {
+
+        private final AtomicInteger logins = new AtomicInteger();
+
+        private final CompletableFuture<Connection> first = new CompletableFuture<>();
+
+        private final CompletableFuture<Boolean> secondBegan = new CompletableFuture<>();
+
+        private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+
+        private final boolean firstIsLate;
+
+        HangingLogins(boolean firstIsLate) {
+            super(H2Databases.url());
+            this.firstIsLate = firstIsLate;
+        }
+
+        HubConnectionPool pool(int size, Duration timeout) {
+            return new HubConnectionPool(this, new PrimaryServer(), () -> this,
+                    new HubConnectionPool.Settings(size, timeout, Duration.ofHours(1)));
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            if (this.logins.incrementAndGet() > 1) {
+                this.secondBegan.complete(true);
+                this.closed.join();
+                throw new SQLException("The test has ended");
+            }
+            this.first.complete(super.getConnection());
+            if (this.firstIsLate) {
+                this.secondBegan.join();
+            }
+            return this.first.join();
+        }
+
+        @Override
+        public void close() {
+            this.closed.complete(true);
+        }
+
     }
 
 }

@@ -64,6 +64,8 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     private final Deque<Pooled> idle = new ArrayDeque<>();
 
+    private final List<Pooled> checking = new ArrayList<>();
+
     private final List<Request> waiting = new ArrayList<>();
 
     /** Held by the one login that continues after its timeout. */
@@ -211,7 +213,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
                 // On a slow database, a login takes longer than a call may wait.
                 startLogin();
             }
-            while (!this.idle.isEmpty() && (this.closed || this.total - unwanted.size() > this.settings.size())) {
+            // An unfinished login must not displace a late one, because it may time out.
+            while (!this.idle.isEmpty()
+                    && (this.closed || this.total - this.preparing - unwanted.size() > this.settings.size())) {
                 unwanted.add(this.idle.removeLast());
             }
         }
@@ -231,7 +235,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         if (next != null && !next.tracked().needsCheck()) {
             return this.waiting.removeFirst().result.complete(this.idle.remove());
         }
-        if (this.preparing >= this.waiting.size() || next == null && this.total >= this.settings.size()) {
+        // A check takes one round trip, so it does not wait for a login.
+        int expected = (next != null) ? this.checking.size() : this.preparing;
+        if (expected >= this.waiting.size() || next == null && this.total >= this.settings.size()) {
             return false;
         }
         if (next == null) {
@@ -239,7 +245,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         }
         else {
             THREADS.start(() -> check(next));
-            this.idle.remove();
+            this.checking.add(this.idle.remove());
             this.preparing++;
         }
         return true;
@@ -275,6 +281,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             ServerSessions.abort(pooled.connection());
             JdbcUtils.closeConnection(pooled.connection());
             closeIdle();
+            update(() -> this.checking.remove(pooled));
             failed(null);
         }
     }
@@ -326,6 +333,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     private void ready(Pooled pooled) {
         update(() -> {
             this.preparing--;
+            this.checking.remove(pooled);
             if (this.waiting.isEmpty()) {
                 this.idle.push(pooled);
             }
