@@ -148,6 +148,39 @@ class PrimaryServerTest {
     }
 
     @Test
+    void aLoginThatFellSilentWithTheOtherConnectionsIsReplacedToo() throws IOException {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        try (TestDatabase server = TestDatabase.postgres();
+                DatabaseEndpoint name = new DatabaseEndpoint(server.url())) {
+            createRecord(server.database(), 1);
+            AtomicInteger logins = new AtomicInteger();
+            DataSource driver = new DriverManagerDataSource(name.url()) {
+
+                @Override
+                public Connection getConnection() throws SQLException {
+                    // The watcher logs in only after the next borrower has arrived.
+                    if (logins.incrementAndGet() == 2) {
+                        ended.join();
+                    }
+                    return super.getConnection();
+                }
+
+            };
+            try (Readers readers = readers(driver, Duration.ofHours(1))) {
+                readers.pool().awaitFirstConnection();
+                await().until(() -> logins.get() >= 2);
+                name.vanish();
+                name.switchTo(server.url());
+                Time.advance(Duration.ofSeconds(1));
+                await().ignoreExceptions().until(() -> readers.readByStore() == 1);
+            }
+        }
+        finally {
+            ended.complete(true);
+        }
+    }
+
+    @Test
     void aPostgresStandbyIsRejectedUntilItIsPromoted() {
         try (PostgresServer server = PostgresServer.startOrSkip()) {
             createRecord(server.database(), 1);

@@ -27,7 +27,6 @@ import javax.sql.DataSource;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.time.RunningClock;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,6 +78,12 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     /** After a failure, the server may have no connection to spare. */
     private long nextRefill = Time.nanos();
+
+    /**
+     * When the last check that got no response was sent. Borrowers do not wait for older
+     * logins.
+     */
+    private volatile long silentAt = Time.nanos();
 
     private Object currentTarget = "";
 
@@ -266,6 +271,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     }
 
     private void check(Pooled pooled) {
+        long sentAt = Time.nanos();
         BooleanSupplier dead = pooled.tracked().deadAfterSending(this.driver);
         FutureTask<Pooled> check = new FutureTask<>(() -> {
             pooled.tracked().check();
@@ -278,6 +284,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         }
         catch (ExecutionException | TimeoutException | InterruptedException | OutOfMemoryError ex) {
             log.debug("Failed to check a database connection; replacing it.", ex);
+            if (ex instanceof TimeoutException) {
+                this.silentAt = sentAt;
+            }
             ServerSessions.abort(pooled.connection());
             JdbcUtils.closeConnection(pooled.connection());
             closeIdle();
@@ -287,6 +296,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     }
 
     private void logIn(Object current) {
+        long begin = Time.nanos();
         CompletableFuture<Pooled> login = new CompletableFuture<>();
         Thread thread = THREADS.newThread(() -> {
             try {
@@ -298,7 +308,8 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         });
         try {
             thread.start();
-            ready(RunningClock.await(login, this.settings.timeout()));
+            ready(new TimedWork().await(login,
+                    () -> (begin - this.silentAt >= 0) ? this.settings.timeout() : Duration.ZERO));
         }
         catch (ExecutionException | OutOfMemoryError ex) {
             failed(Objects.requireNonNullElse(ex.getCause(), ex));
