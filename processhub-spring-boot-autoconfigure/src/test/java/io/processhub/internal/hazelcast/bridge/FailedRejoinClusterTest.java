@@ -1,0 +1,106 @@
+package io.processhub.internal.hazelcast.bridge;
+
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.ConfigAccessor;
+import com.hazelcast.config.ServiceConfig;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.Node;
+import com.hazelcast.internal.services.CoreService;
+import com.hazelcast.internal.services.SplitBrainHandlerService;
+import com.hazelcast.map.IMap;
+import com.hazelcast.test.Accessors;
+import io.processhub.ChildKey;
+import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.internal.hazelcast.map.HazelcastStateStore;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.support.HazelcastMembers;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.support.TestApplications.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Tests a member that leaves its cluster for a merge, and then has to form one of its
+ * own.
+ */
+@Tag("extended")
+class FailedRejoinClusterTest {
+
+    @AutoClose
+    private final HazelcastMembers members = new HazelcastMembers(0);
+
+    @Test
+    void memberThatWasNotTheMasterKeepsItsStates() {
+        HazelcastInstance master = this.members.start();
+        HazelcastInstance member = start(() -> {
+            master.getLifecycleService().terminate();
+            return () -> {
+            };
+        });
+
+        assertStatesSurviveMerge(member);
+    }
+
+    @Test
+    void secondMergeDoesNotDiscardTheStatesOfTheFirst() {
+        AtomicBoolean requested = new AtomicBoolean();
+        HazelcastInstance member = start(() -> () -> {
+            if (!requested.getAndSet(true)) {
+                Node node = Accessors.getNode(this.members.get(0));
+                ((MemberLauncher.Merger) node.getJoiner()).mergeInto(node.getThisAddress(),
+                        node.getClusterService().getMemberListVersion());
+            }
+        });
+
+        assertStatesSurviveMerge(member);
+
+        assertThat(requested).isTrue();
+    }
+
+    private HazelcastInstance start(MergeHook hook) {
+        Config config = HazelcastConfigs.of(this.members.settings);
+        ConfigAccessor.getServicesConfig(config)
+            .addServiceConfig(new ServiceConfig().setEnabled(true).setName("hook").setImplementation(hook));
+        return this.members.start(config);
+    }
+
+    private void assertStatesSurviveMerge(HazelcastInstance member) {
+        this.members.awaitSafe();
+        HazelcastStateStore store = new HazelcastStateStore(member, "hub");
+        for (int i = 0; i < 40; i++) {
+            get(store.save(new StateClaim(ChildKey.of("child-" + i), 7, 5), 1, new byte[] { 1 }));
+        }
+        this.members.awaitSafe();
+        IMap<Object, Object> states = member.getMap(HazelcastStateStore.name("hub"));
+        Set<Object> owned = Set.copyOf(states.localKeySet());
+        assertThat(owned).isNotEmpty();
+        Node node = Accessors.getNode(member);
+
+        // With itself as the target, the member forms a cluster without a join timeout.
+        Thread merge = Thread.ofPlatform().start(() -> node.getClusterService().merge(node.getThisAddress()));
+        try {
+            await("the end of the merge").until(() -> !merge.isAlive());
+        }
+        finally {
+            // An unfinished merge would block the shutdown.
+            merge.interrupt();
+        }
+
+        assertThat(owned).allMatch(states::containsKey);
+    }
+
+    /**
+     * Called when the member has left its cluster. The returned task runs after the join,
+     * before the maps are merged.
+     */
+    private interface MergeHook extends SplitBrainHandlerService, CoreService {
+
+    }
+
+}
