@@ -10,6 +10,7 @@ import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.ServiceConfig;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.internal.nio.Disposable;
+import com.hazelcast.internal.partition.InternalPartitionService;
 import com.hazelcast.map.impl.MapService;
 import com.hazelcast.map.impl.recordstore.RecordStore;
 import com.hazelcast.spi.impl.NodeEngine;
@@ -19,6 +20,9 @@ import com.hazelcast.spi.impl.merge.AbstractSplitBrainHandlerService;
  * Keeps other maps from affecting the merge of the hubs' maps after a network partition.
  * Hazelcast collects and merges all maps in one loop. If a map is loading, or its store
  * fails, it leaves that loop and discards the entries of the remaining maps.
+ * <p>
+ * Also lets a member finish the merge in a cluster of its own, if it cannot join the
+ * target.
  */
 public final class MapMergeService {
 
@@ -26,10 +30,13 @@ public final class MapMergeService {
 
     private static final String HANDLER = "splitBrainHandlerService";
 
+    private volatile boolean merging;
+
     /** Called by Hazelcast. */
     public MapMergeService(NodeEngine node) {
         node.getHazelcastInstance().getLifecycleService().addLifecycleListener((event) -> {
-            if (event.getState() == LifecycleState.MERGING) {
+            this.merging = event.getState() == LifecycleState.MERGING;
+            if (this.merging) {
                 install(node);
             }
         });
@@ -40,6 +47,15 @@ public final class MapMergeService {
         ConfigAccessor.getServicesConfig(config)
             .addServiceConfig(
                     new ServiceConfig().setEnabled(true).setName(NAME).setClassName(MapMergeService.class.getName()));
+    }
+
+    /**
+     * Return whether the member is still merging. Another merge would freeze the cluster,
+     * which then assigns no partitions, and Hazelcast would discard the unmerged entries.
+     */
+    static boolean isMerging(NodeEngine node) {
+        MapMergeService service = node.getServiceOrNull(NAME);
+        return service != null && service.merging;
     }
 
     private static void install(NodeEngine node) {
@@ -60,10 +76,13 @@ public final class MapMergeService {
     /** Decorates Hazelcast's handler, whose class and methods are not public. */
     private static final class Handler extends AbstractSplitBrainHandlerService<RecordStore<?>> {
 
+        private final NodeEngine node;
+
         private final Object original;
 
         Handler(NodeEngine node, Object original) {
             super(node);
+            this.node = node;
             this.original = original;
         }
 
@@ -82,7 +101,7 @@ public final class MapMergeService {
 
         @Override
         protected Runnable newMergeRunnable(Collection<RecordStore<?>> stores) {
-            return new Merges(mergeOf(stores, true), mergeOf(stores, false));
+            return new Merges(this.node, mergeOf(stores, true), mergeOf(stores, false));
         }
 
         private Runnable mergeOf(Collection<RecordStore<?>> stores, boolean hubs) {
@@ -117,15 +136,28 @@ public final class MapMergeService {
 
     }
 
-    private record Merges(Runnable hubs, Runnable application) implements Runnable, Disposable {
+    private record Merges(NodeEngine node, Runnable hubs, Runnable application) implements Runnable, Disposable {
 
         @Override
         public void run() {
+            forgetFormerMaster();
             try {
                 this.hubs.run();
             }
             finally {
                 this.application.run();
+            }
+        }
+
+        /**
+         * The partition service updates its master only when a member joins or leaves. A
+         * member that has formed its own cluster would wait for its former master to
+         * assign the partitions.
+         */
+        private void forgetFormerMaster() {
+            InternalPartitionService partitions = (InternalPartitionService) this.node.getPartitionService();
+            if (this.node.getClusterService().getSize() == 1 && !partitions.isPartitionAssignmentDone()) {
+                partitions.memberAdded(this.node.getLocalMember());
             }
         }
 

@@ -82,7 +82,7 @@ public final class MemberLauncher {
     /** A joiner whose merges can also be started from outside. */
     interface Merger {
 
-        /** Start a merge, unless the member list has changed or one has just started. */
+        /** Start a merge, unless the member list has changed or one is in progress. */
         void mergeInto(Address target, int memberListVersion);
 
     }
@@ -212,7 +212,9 @@ public final class MemberLauncher {
 
         @Override
         public synchronized void mergeInto(Address target, int memberListVersion) {
-            super.startClusterMerge(target, memberListVersion);
+            if (!MapMergeService.isMerging(this.node.getNodeEngine())) {
+                super.startClusterMerge(target, memberListVersion);
+            }
         }
 
     }
@@ -255,7 +257,9 @@ public final class MemberLauncher {
 
         @Override
         public synchronized void mergeInto(Address target, int memberListVersion) {
-            super.startClusterMerge(target, memberListVersion);
+            if (!MapMergeService.isMerging(this.node.getNodeEngine())) {
+                super.startClusterMerge(target, memberListVersion);
+            }
         }
 
     }
