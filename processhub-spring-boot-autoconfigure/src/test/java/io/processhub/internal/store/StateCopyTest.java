@@ -45,7 +45,15 @@ class StateCopyTest {
 
     private static StateCopy merge(StateCopy one, StateCopy other) {
         assertThat(one.merge(other)).isEqualTo(other.merge(one));
-        return one.merge(other);
+        StateCopy merged = one.merge(other);
+        for (StateCopy repeated : List.of(one, other)) {
+            // A repeated merge keeps the state, but may fence its instance once.
+            StateCopy again = merged.merge(repeated);
+            assertThat(again.bytes()).isEqualTo(merged.bytes());
+            assertThat(again.version()).isEqualTo(merged.version());
+            assertThat(again.merge(repeated)).isEqualTo(again);
+        }
+        return merged;
     }
 
     private final StateCopy real = write(open(null, 5, 100, 1, false), 42);
@@ -136,6 +144,15 @@ class StateCopyTest {
         assertThat(merge(deleted, stale).hasContent()).isFalse();
         assertThat(merge(write(open(deleted, 7, 500, 2, false), 9), stale).bytes()).containsExactly(9);
         assertThat(merge(deleted, write(open(null, 7, 500, 3, false), 8)).bytes()).containsExactly(8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void repeatedMergeUndoesNoLaterWriteOrDeletion(boolean leased) {
+        StateCopy sent = write(this.real, 1, 2, 3);
+        StateCopy reopened = open(merge(sent, write(open(this.real, 6, 200, 2, leased), 50)), 9, 300, 3, leased);
+        assertThat(merge(write(reopened, 51), sent).bytes()).containsExactly(51);
+        assertThat(merge(delete(reopened, 400), sent).hasContent()).isFalse();
     }
 
     @Test

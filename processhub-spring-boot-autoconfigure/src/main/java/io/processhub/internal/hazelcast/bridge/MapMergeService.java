@@ -14,6 +14,7 @@ import com.hazelcast.internal.partition.InternalPartitionService;
 import com.hazelcast.map.impl.MapService;
 import com.hazelcast.map.impl.recordstore.RecordStore;
 import com.hazelcast.spi.impl.NodeEngine;
+import com.hazelcast.spi.impl.merge.AbstractMergeRunnable;
 import com.hazelcast.spi.impl.merge.AbstractSplitBrainHandlerService;
 
 /**
@@ -80,10 +81,13 @@ public final class MapMergeService {
 
         private final Object original;
 
+        private final HubMapMerge hubs;
+
         Handler(NodeEngine node, Object original) {
             super(node);
             this.node = node;
             this.original = original;
+            this.hubs = new HubMapMerge(node, this::destroyStore);
         }
 
         private static boolean belongsToHub(RecordStore<?> store) {
@@ -101,12 +105,16 @@ public final class MapMergeService {
 
         @Override
         protected Runnable newMergeRunnable(Collection<RecordStore<?>> stores) {
-            return new Merges(this.node, mergeOf(stores, true), mergeOf(stores, false));
+            this.hubs.add(stores.stream()
+                .filter(Handler::belongsToHub)
+                .map((store) -> new HubMapMerge.MapPartition(store, mergeOf(List.of(store))))
+                .toList());
+            return new Merges(this.node, this.hubs,
+                    mergeOf(stores.stream().filter((store) -> !belongsToHub(store)).toList()));
         }
 
-        private Runnable mergeOf(Collection<RecordStore<?>> stores, boolean hubs) {
-            return (Runnable) call("newMergeRunnable",
-                    stores.stream().filter((store) -> belongsToHub(store) == hubs).toList());
+        private AbstractMergeRunnable<?, ?, ?, ?> mergeOf(Collection<RecordStore<?>> stores) {
+            return (AbstractMergeRunnable<?, ?, ?, ?>) call("newMergeRunnable", stores);
         }
 
         @Override
@@ -136,7 +144,8 @@ public final class MapMergeService {
 
     }
 
-    private record Merges(NodeEngine node, Runnable hubs, Runnable application) implements Runnable, Disposable {
+    private record Merges(NodeEngine node, Runnable hubs,
+            AbstractMergeRunnable<?, ?, ?, ?> application) implements Runnable, Disposable {
 
         @Override
         public void run() {
@@ -163,11 +172,7 @@ public final class MapMergeService {
 
         @Override
         public void dispose() {
-            for (Runnable merge : List.of(this.hubs, this.application)) {
-                if (merge instanceof Disposable disposable) {
-                    disposable.dispose();
-                }
-            }
+            this.application.dispose();
         }
 
     }

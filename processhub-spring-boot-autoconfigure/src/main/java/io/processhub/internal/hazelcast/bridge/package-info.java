@@ -23,6 +23,8 @@
  * the initial load of a map with a store.</li>
  * <li>{@link MapMergeService} decorates the merge of maps. The public API cannot keep one
  * map's failure from ending the merge of the others.</li>
+ * <li>{@link HubMapMerge} sends the hubs' entries in a merge. The public API cannot
+ * repeat a merge operation that has failed.</li>
  * <li>{@link MasterChangeListener} runs a task on Hazelcast's migration thread. No
  * property shortens that thread's sleep after the master has crashed.</li>
  * <li>{@link SteadyClock} extends Hazelcast's clock, which has no public interface.</li>

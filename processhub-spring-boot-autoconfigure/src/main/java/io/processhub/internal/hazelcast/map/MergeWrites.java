@@ -9,9 +9,8 @@ import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
- * Writes the results of a merge to a store, without failing. After a failure, Hazelcast
- * would discard all entries of the merging member that it has not merged yet, in any map.
- * Thread-safe.
+ * Writes the results of a merge to a store, without failing. After a failure, the merging
+ * member would discard all entries of the map that it has not merged yet. Thread-safe.
  */
 final class MergeWrites {
 
