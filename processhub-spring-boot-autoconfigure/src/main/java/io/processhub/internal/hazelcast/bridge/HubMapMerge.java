@@ -26,6 +26,7 @@ import com.hazelcast.spi.impl.operationservice.OperationFactory;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.time.Backoff;
 import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
@@ -58,6 +59,11 @@ final class HubMapMerge implements Runnable {
     private long deadline;
 
     /**
+     * Whether the entries wait for another merge. Only then may the timer access them.
+     */
+    private boolean deferred;
+
+    /**
      * One partition of one map.
      *
      * @param merge Hazelcast's task for the store. Only its steps are called, because
@@ -81,7 +87,8 @@ final class HubMapMerge implements Runnable {
     }
 
     /** Add the partitions of a new merge to those that the previous one has left. */
-    void add(List<MapPartition> partitions) {
+    synchronized void add(List<MapPartition> partitions) {
+        this.deferred = false;
         discardIfExpired();
         this.pending.addAll(partitions);
     }
@@ -98,7 +105,7 @@ final class HubMapMerge implements Runnable {
                             "The cluster was frozen during the merge of the maps {}. Their remaining entries are"
                                     + " lost unless another merge begins within {} s.",
                             pendingMaps(), TIMEOUT.toSeconds());
-                    this.deadline = Time.after(TIMEOUT);
+                    defer();
                     return;
                 }
                 sendPending();
@@ -109,6 +116,18 @@ final class HubMapMerge implements Runnable {
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void defer() {
+        this.deferred = true;
+        this.deadline = Time.after(TIMEOUT);
+        Scheduler.SHARED.after(TIMEOUT, this::expireDeferred, this.node::isRunning);
+    }
+
+    private synchronized void expireDeferred() {
+        if (this.deferred) {
+            discardIfExpired();
         }
     }
 

@@ -17,6 +17,8 @@ import com.hazelcast.core.OperationTimeoutException;
 import com.hazelcast.internal.services.CoreService;
 import com.hazelcast.internal.services.SplitBrainHandlerService;
 import com.hazelcast.map.IMap;
+import com.hazelcast.map.impl.MapService;
+import com.hazelcast.map.impl.recordstore.RecordStore;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.spi.exception.RetryableHazelcastException;
@@ -96,21 +98,28 @@ class FailedMergeClusterTest {
         HazelcastInstance member = start();
         IMap<Object, Object> states = fill(member, 0);
         Set<Object> owned = Set.copyOf(states.localKeySet());
-        // The member then owns no partition after it has rejoined.
-        changeState(master, ClusterState.NO_MIGRATION);
-        AtomicBoolean left = new AtomicBoolean();
-        this.afterJoin = () -> {
-            changeState(master, ClusterState.FROZEN);
-            master.getLifecycleService().terminate();
-            left.set(true);
-        };
-        merge(member, master);
-        this.afterJoin = null;
+        mergeIntoFrozenCluster(member, master);
 
         merge(member, member);
 
-        assertThat(left).isTrue();
         assertThat(owned).isNotEmpty().allMatch(states::containsKey);
+    }
+
+    @Test
+    void statesAreReleasedIfNoMergeFollowsTheFreeze() {
+        HazelcastInstance master = start();
+        HazelcastInstance member = start();
+        IMap<Object, Object> states = fill(member, 0);
+        Object key = states.localKeySet().iterator().next();
+        MapService maps = Accessors.getService(member, MapService.SERVICE_NAME);
+        RecordStore<?> store = maps.getMapServiceContext()
+            .getExistingRecordStore(member.getPartitionService().getPartition(key).getPartitionId(), states.getName());
+        mergeIntoFrozenCluster(member, master);
+        assertThat(store.size()).isPositive();
+
+        Time.advance(Duration.ofMinutes(1));
+
+        await("the release of the states").until(() -> store.size() == 0);
     }
 
     @ParameterizedTest
@@ -158,6 +167,20 @@ class FailedMergeClusterTest {
             get(store.save(new StateClaim(ChildKey.of("child-" + i), 7, 5), 1, new byte[] { (byte) hub }));
         }
         return member.getMap(HazelcastStateStore.name("hub" + hub));
+    }
+
+    private void mergeIntoFrozenCluster(HazelcastInstance member, HazelcastInstance master) {
+        // The member then owns no partition after it has rejoined.
+        changeState(master, ClusterState.NO_MIGRATION);
+        AtomicBoolean left = new AtomicBoolean();
+        this.afterJoin = () -> {
+            changeState(master, ClusterState.FROZEN);
+            master.getLifecycleService().terminate();
+            left.set(true);
+        };
+        merge(member, master);
+        this.afterJoin = null;
+        assertThat(left).isTrue();
     }
 
     private static void changeState(HazelcastInstance master, ClusterState state) {
