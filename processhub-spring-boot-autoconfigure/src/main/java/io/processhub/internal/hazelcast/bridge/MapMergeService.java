@@ -172,6 +172,8 @@ public final class MapMergeService {
 
         @Override
         public void dispose() {
+            // MERGED does not arrive if another lifecycle listener throws.
+            this.node.<MapMergeService>getService(NAME).merging = false;
             this.application.dispose();
         }
 

@@ -7,6 +7,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.ServiceConfig;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.services.CoreService;
 import com.hazelcast.internal.services.SplitBrainHandlerService;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -61,6 +63,24 @@ class FailedRejoinClusterTest {
         assertStatesSurviveMerge(member);
 
         assertThat(requested).isTrue();
+    }
+
+    @Test
+    void failingLifecycleListenerDoesNotPreventLaterMerges() {
+        HazelcastInstance member = this.members.start();
+        // Hazelcast calls the listeners in random order, until one throws.
+        for (int i = 0; i < 100; i++) {
+            member.getLifecycleService().addLifecycleListener((event) -> {
+                if (event.getState() == LifecycleState.MERGED) {
+                    throw new IllegalStateException("The application's listener failed");
+                }
+            });
+        }
+        Node node = Accessors.getNode(member);
+
+        assertThatIllegalStateException().isThrownBy(() -> node.getClusterService().merge(node.getThisAddress()));
+
+        assertThat(MapMergeService.isMerging(node.getNodeEngine())).isFalse();
     }
 
     private HazelcastInstance start(MergeHook hook) {
