@@ -106,6 +106,12 @@ final class StartRequestHandler {
          */
         private final Instant pacedUntil;
 
+        /**
+         * Until when a failure of the map is retried. The other half of the caller's
+         * timeout is left for the last attempt.
+         */
+        private final Instant retriedUntil;
+
         private final boolean awaitBuilt;
 
         private final boolean unlessStopped;
@@ -120,6 +126,9 @@ final class StartRequestHandler {
 
         /** Whether the command that creates the record has been issued. */
         private boolean begun;
+
+        /** Whether that command may have been executed without a response. */
+        private boolean inDoubt;
 
         /**
          * Why the bean could not be created. Reported once the record has been removed.
@@ -137,6 +146,7 @@ final class StartRequestHandler {
             Duration minimum = MIN_TIMEOUT.plus(from.awaitBuilt() ? BEAN_CREATION_TIMEOUT : Duration.ZERO);
             this.timeout = Duration.ofMillis(Math.max(minimum.toMillis(), from.timeoutMillis()));
             this.pacedUntil = now.plusMillis(from.paceMillis());
+            this.retriedUntil = now.plusMillis(from.timeoutMillis() / 2);
             this.awaitBuilt = from.awaitBuilt();
             this.unlessStopped = from.unlessStopped();
         }
@@ -417,14 +427,25 @@ final class StartRequestHandler {
 
     /** Fail the requests for a child that the durable store has rejected. */
     void onRejected(ChildKey key, String reason) {
+        failWithUnknownOutcome(key, (order) -> order.inDoubt);
         fail(key, new ChildError.NotStored(key, reason));
     }
 
     /**
-     * Report an unknown outcome for a child's requests because the map did not respond.
+     * Handle a command to which the map did not respond. Requests whose callers have time
+     * are retried, and the others report an unknown outcome.
      */
     void mapFailed(ChildKey key) {
-        fail(key, new ChildError.TimedOut(key, "the registry map"));
+        failWithUnknownOutcome(key,
+                (order) -> this.member.isDraining() || !this.member.now().isBefore(order.retriedUntil));
+        for (Order order : this.orders.getOrDefault(key, new ArrayDeque<>())) {
+            order.confirmed = false;
+            order.inDoubt = order.begun;
+        }
+    }
+
+    private void failWithUnknownOutcome(ChildKey key, Predicate<Order> concerned) {
+        fail(key, new ChildError.TimedOut(key, "the registry map"), concerned.and((order) -> order.unbuilt == null));
     }
 
     /**

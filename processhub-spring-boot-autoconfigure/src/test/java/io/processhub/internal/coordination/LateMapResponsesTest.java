@@ -3,7 +3,10 @@ package io.processhub.internal.coordination;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -136,6 +139,40 @@ class LateMapResponsesTest {
         assertThat(this.effects).filteredOn(Effect.StartChild.class::isInstance)
             .containsExactly(new Effect.StartChild(created.spec(), created.claims().getFirst(), 2, false,
                     tombstone.removedAt()));
+    }
+
+    @Test
+    void rejectedRetryOfAStartReportsAnUnknownOutcome() {
+        Effect.CallMap retry = retryAfterTimeout(startForOther(Duration.ofMinutes(1)));
+        assertThat(startErrors()).isEmpty();
+        on(new CoordinatorInput.MapRejected(retry.call(), Collections.singletonList(null), Map.of(KEY, "down")));
+        later(Duration.ofSeconds(1));
+        assertThat(startErrors()).containsExactly(new ChildError.TimedOut(KEY, "the registry map"));
+    }
+
+    @Test
+    void startIsNotRetriedShortlyBeforeItsTimeout() {
+        Effect.CallMap first = startForOther(Duration.ofSeconds(10));
+        later(Duration.ofSeconds(8));
+        on(new CoordinatorInput.MapFailed(first.call(), "no answer"));
+        assertThat(later(Duration.ofSeconds(2))).noneMatch(Effect.CallMap.class::isInstance);
+        assertThat(startErrors()).containsExactly(new ChildError.TimedOut(KEY, "the registry map"));
+    }
+
+    private Effect.CallMap startForOther(Duration timeout) {
+        meet();
+        ChildRecord tombstone = row(5, 3, List.of(), this.now.toEpochMilli());
+        on(new CoordinatorInput.Received(new Message.Records(List.of(tombstone))));
+        return call(on(new CoordinatorInput.Received(new Message.StartChildren("n2", 2, List.of(tombstone.spec()), 9,
+                false, false, 0, timeout.toMillis()))));
+    }
+
+    private List<ChildError> startErrors() {
+        return this.effects.stream()
+            .flatMap((effect) -> (effect instanceof Effect.Send send
+                    && send.message() instanceof Message.StartResponse response) ? response.errors().stream()
+                            : Stream.empty())
+            .toList();
     }
 
     /**

@@ -110,6 +110,10 @@ final class SimClient {
     }
 
     void start(SimNode node, List<ChildSpec> specs) {
+        start(node, specs, Duration.ofSeconds(10));
+    }
+
+    void start(SimNode node, List<ChildSpec> specs, Duration timeout) {
         Set<ChildKey> overlapped = new HashSet<>();
         this.stopping.values().forEach(overlapped::addAll);
         this.starting.put(++this.requests, overlapped);
@@ -117,8 +121,7 @@ final class SimClient {
         this.pendingStarts.put(this.requests, keys);
         this.uncontestedStops.values().forEach((unwanted) -> unwanted.removeAll(keys));
         this.stopped.removeAll(keys);
-        node.signal(new CoordinatorInput.Start(this.requests, specs, List.of(), false, Duration.ofSeconds(10),
-                this.awaiting, false));
+        node.signal(new CoordinatorInput.Start(this.requests, specs, List.of(), false, timeout, this.awaiting, false));
     }
 
     /**

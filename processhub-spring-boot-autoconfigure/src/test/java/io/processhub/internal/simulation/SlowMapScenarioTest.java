@@ -1,20 +1,21 @@
 package io.processhub.internal.simulation;
 
 import java.time.Duration;
+import java.util.function.DoubleConsumer;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.partition.Divergence;
+import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
 import io.processhub.synchronization.PubSub;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Tests slow map responses: a joining member finds its children in the map and reports
- * them as running before the previous holder learns that its transfer succeeded.
- */
+/** Tests map responses that are slow or lost. */
 class SlowMapScenarioTest {
 
     private static final int CHILDREN = 80;
@@ -24,6 +25,38 @@ class SlowMapScenarioTest {
      */
     private static final Duration STEP = Duration.ofSeconds(2);
 
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void aStartWithALongTimeoutOutlastsTheTimeoutsOfTheMap(boolean executed) {
+        Seeds.run(3, (seed) -> {
+            Simulation simulation = new Simulation(seed, null,
+                    (seed % 2 == 0) ? new Divergence() : new StaticQuorum(2, true));
+            simulation.setup().calmChildren();
+            simulation.network().calm();
+            SimNode caller = simulation.join();
+            SimNode other = simulation.join();
+            simulation.run(Duration.ofSeconds(20));
+            DoubleConsumer loss = executed ? simulation.network()::loseResponses : simulation.network()::loseCalls;
+            loss.accept(1);
+            simulation.client()
+                .start(caller,
+                        IntStream.range(0, CHILDREN).mapToObj((i) -> Simulation.spec(ChildKey.of("k" + i))).toList(),
+                        Duration.ofMinutes(5));
+            simulation.run(Duration.ofSeconds(80));
+            loss.accept(0);
+            simulation.run(Duration.ofSeconds(20));
+
+            assertThat(simulation.client().completedCalls()).isOne();
+            assertThat(simulation.client().errors()).isEmpty();
+            assertThat(caller.running().size() + other.running().size()).isEqualTo(CHILDREN);
+            simulation.settling().settle(true);
+        });
+    }
+
+    /**
+     * A joining member finds its children in the map and reports them as running before
+     * the previous holder learns that its transfer succeeded.
+     */
     @Test
     void furtherMovesDoNotWaitForChildrenThatHaveAlreadyArrived() {
         Seeds.run(3, (seed) -> {
