@@ -275,8 +275,7 @@ final class Restarts {
     /** Start the first incarnation of a child on this member. */
     void start(ChildRecord row, Claim claim) {
         ChildSpec spec = row.spec();
-        LocalChild child = new LocalChild(row, claim, policy(spec),
-                this.registry.calls().taken(spec.key(), claim.epoch()));
+        LocalChild child = new LocalChild(row, claim, policy(spec), this.registry.calls().taken(row, claim.epoch()));
         boolean arriving = child.isArriving();
         boolean held = this.quarantine.holds(child, claim);
         if (!held && this.relocations.hasFailedHere(row)) {

@@ -70,7 +70,7 @@ public final class MapCalls {
      * @param stoppedAt when the child was stopped before that start, or 0 if no stop is
      * known
      */
-    public record Taken(long epoch, boolean created, long stoppedAt) {
+    public record Taken(long startId, long epoch, boolean created, long stoppedAt) {
     }
 
     public boolean isBusy(ChildKey key) {
@@ -82,14 +82,18 @@ public final class MapCalls {
      * transfer. The information is discarded afterwards, so call this only once, when the
      * child starts.
      */
-    public @Nullable Taken taken(ChildKey key, long epoch) {
-        Taken taken = this.taken.remove(key);
-        return (taken != null && taken.epoch() == epoch) ? taken : null;
+    public @Nullable Taken taken(ChildRecord row, long epoch) {
+        Taken taken = this.taken.remove(row.key());
+        if (taken == null) {
+            return null;
+        }
+        boolean earlierAttempt = taken.created() && taken.startId() == row.startId() && epoch < taken.epoch();
+        return (taken.epoch() == epoch || earlierAttempt) ? taken : null;
     }
 
     /**
-     * Discard the information for {@link #taken(ChildKey, long)}, because this member no
-     * longer has a claim on the child.
+     * Discard the information for {@link #taken(ChildRecord, long)}, because this member
+     * no longer has a claim on the child.
      */
     public void clearTaken(ChildKey key) {
         this.taken.remove(key);
@@ -119,7 +123,8 @@ public final class MapCalls {
     private void rememberStop(RegistryCommand.Create create) {
         ChildRecord known = this.view.get(create.key());
         if (known != null && known.isSettled() && !ChildTraits.of(known.key()).stateOutlivesRecord()) {
-            this.taken.put(known.key(), new Taken(create.apply(known).epoch(), true, known.removedAt()));
+            this.taken.put(known.key(),
+                    new Taken(create.startId(), create.apply(known).epoch(), true, known.removedAt()));
         }
     }
 
@@ -170,8 +175,8 @@ public final class MapCalls {
             boolean created = command instanceof RegistryCommand.Create create && create.startId() == row.startId()
                     && !ChildTraits.of(row.key()).stateOutlivesRecord();
             Taken expected = this.taken.get(command.key());
-            this.taken.put(command.key(),
-                    new Taken(own.epoch(), created, (created && expected != null) ? expected.stoppedAt() : 0));
+            this.taken.put(command.key(), new Taken(row.startId(), own.epoch(), created,
+                    (created && expected != null) ? expected.stoppedAt() : 0));
         }
         if (row != null) {
             if (this.updates.apply(row)) {

@@ -141,6 +141,21 @@ class LateMapResponsesTest {
                     tombstone.removedAt()));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void retriedStartIsNewWhicheverAttemptWasExecuted(boolean firstExecuted) {
+        Effect.CallMap first = startForOther(Duration.ofMinutes(1));
+        ChildRecord tombstone = requireNonNull(this.view.get(KEY));
+        Effect.CallMap retry = retryAfterTimeout(first);
+        ChildRecord created = requireNonNull((firstExecuted ? first : retry).commands().getFirst().apply(tombstone));
+        on(new CoordinatorInput.Received(new Message.Records(List.of(created))));
+        on(new CoordinatorInput.MapFailed(retry.call(), "timeout"));
+        later(Duration.ofSeconds(2));
+        assertThat(this.effects).filteredOn(Effect.StartChild.class::isInstance)
+            .containsExactly(new Effect.StartChild(created.spec(), created.claims().getFirst(), 2, false,
+                    tombstone.removedAt()));
+    }
+
     @Test
     void rejectedRetryOfAStartReportsAnUnknownOutcome() {
         Effect.CallMap retry = retryAfterTimeout(startForOther(Duration.ofMinutes(1)));
