@@ -413,14 +413,14 @@ final class StartRequestHandler {
 
     /**
      * Handle the loss of the quorum. If it is still missing one lease duration later,
-     * requests that have not begun are rejected, so that callers do not have to wait for
-     * their timeout.
+     * requests that have not begun or are being retried are rejected, so that callers do
+     * not have to wait for their timeout.
      */
     void quorumLost() {
         this.member.later(this.times.duration(), () -> {
             if (this.quorum.status().isMissing()) {
-                new TreeSet<>(this.orders.keySet())
-                    .forEach((key) -> fail(key, this.quorum.status().noQuorumError(key), (order) -> !order.begun));
+                new TreeSet<>(this.orders.keySet()).forEach((key) -> fail(key, this.quorum.status().noQuorumError(key),
+                        (order) -> !order.begun || order.inDoubt && order.unbuilt == null));
             }
         });
     }
@@ -438,6 +438,9 @@ final class StartRequestHandler {
     void mapFailed(ChildKey key) {
         failWithUnknownOutcome(key,
                 (order) -> this.member.isDraining() || !this.member.now().isBefore(order.retriedUntil));
+        if (this.quorum.status().isMissing()) {
+            fail(key, this.quorum.status().noQuorumError(key));
+        }
         for (Order order : this.orders.getOrDefault(key, new ArrayDeque<>())) {
             order.confirmed = false;
             order.inDoubt = order.begun;

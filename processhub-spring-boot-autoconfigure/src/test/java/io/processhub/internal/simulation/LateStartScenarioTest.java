@@ -118,6 +118,20 @@ class LateStartScenarioTest {
         assertThat(stage.simulation().alive()).allMatch((node) -> isGone(node, key));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = { 1000, 9500 })
+    void retriesEndWhenTheOwnerLosesItsQuorum(int splitAfterMillis) {
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new MajorityQuorum(3, true));
+        Simulation simulation = stage.simulation();
+        ChildKey key = stage.child(stage.c(), stage.a());
+        simulation.network().loseCalls(1);
+        simulation.client().start(stage.c(), List.of(Simulation.spec(key)), Duration.ofHours(1));
+        stage.advance(splitAfterMillis);
+        simulation.sides().split(List.of(stage.c()), 4000, 5000);
+        stage.advance(60_000);
+        assertThat(simulation.client().errors()).singleElement().isInstanceOf(ChildError.NoQuorum.class);
+    }
+
     static Stream<PartitionToleranceStrategy> tolerances() {
         return Stream.of(new Divergence(), new MajorityQuorum(3, true));
     }
