@@ -12,7 +12,8 @@ import java.util.TreeMap;
  * so methods such as {@link #timeout(Duration)} return a modified copy.
  *
  * @param timeout how long to wait for each member's response; positive and at most 365
- * days. A large request is sent in parts, and each response restarts its timeout.
+ * days. A large request is sent in parts, and its timeout restarts while it makes
+ * progress.
  * @param checkExisting whether the whole request is rejected if any of its IDs already
  * exists; otherwise, the remaining children are started
  * @param onFailure what happens to the started children if others fail to start

@@ -20,6 +20,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.StartResult;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Message;
 import io.processhub.internal.size.Size;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,9 @@ final class PendingStart {
     private final Set<ChildKey> inFlight = new LinkedHashSet<>();
 
     private Instant deadline = Instant.MIN;
+
+    /** Whether the latest response reported nothing but timeouts. */
+    private boolean stalled;
 
     private int window;
 
@@ -142,6 +146,19 @@ final class PendingStart {
 
     void restartTimeout(Instant now) {
         this.deadline = now.plus(this.call.timeout());
+    }
+
+    /**
+     * Restart the timeout after a response. Consecutive timeouts restart it only once, or
+     * each part of the request would wait in turn for a map that does not respond.
+     */
+    void extendTimeout(Message.StartResponse response, Instant now) {
+        boolean timedOut = response.started().isEmpty()
+                && response.errors().stream().allMatch(ChildError.TimedOut.class::isInstance);
+        if (!timedOut || !this.stalled) {
+            restartTimeout(now);
+        }
+        this.stalled = timedOut;
     }
 
     boolean isComplete() {

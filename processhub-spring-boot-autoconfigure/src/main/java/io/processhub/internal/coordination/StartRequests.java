@@ -201,7 +201,7 @@ final class StartRequests {
         });
         answer.errors().forEach(start::fail);
         if (start.isLarge()) {
-            start.restartTimeout(this.member.now());
+            start.extendTimeout(answer, this.member.now());
             sendNext(start);
         }
         completeIfDone(start);

@@ -74,6 +74,35 @@ class BulkStartTest {
     }
 
     @Test
+    void repeatedTimeoutsOfTheMapDoNotExtendTheRequest() {
+        timeOutInMap();
+        timeOutInMap();
+        this.one.tickAfter(Duration.ofSeconds(2));
+        assertThat(this.one.take(Effect.CompleteStart.class)).singleElement()
+            .satisfies((done) -> assertThat(done.result().errors()).hasSize(CHILDREN));
+    }
+
+    @Test
+    void requestOutlastsOccasionalTimeoutsOfTheMap() {
+        for (int i = 0; i < 3; i++) {
+            timeOutInMap();
+            assertThat(starting()).isNotEmpty();
+            this.one.tickAfter(Duration.ofSeconds(3));
+        }
+        assertThat(this.one.take(Effect.CompleteStart.class)).isEmpty();
+    }
+
+    private void timeOutInMap() {
+        this.one.deliverOwn();
+        this.one.deliverOwn();
+        List<Effect.CallMap> calls = this.one.take(Effect.CallMap.class);
+        assertThat(calls).isNotEmpty();
+        this.one.tickAfter(Duration.ofSeconds(8));
+        calls.forEach((call) -> this.one.receive(new CoordinatorInput.MapFailed(call.call(), "timeout")));
+        this.one.deliverOwn();
+    }
+
+    @Test
     void requestWithoutProgressTimesOutAsAWhole() {
         this.one.tickAfter(Duration.ofSeconds(10));
         assertThat(result().errors()).hasSize(CHILDREN).hasOnlyElementsOfType(ChildError.TimedOut.class);
