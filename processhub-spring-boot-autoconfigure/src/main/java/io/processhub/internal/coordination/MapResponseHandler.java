@@ -76,6 +76,8 @@ record MapResponseHandler(LocalMember member, Registry registry, StartRequestHan
         List<ChildKey> keys = commands.stream().map(RegistryCommand::key).toList();
         keys.forEach(this.startHandler::mapFailed);
         commands.forEach(this.stops::onNoResponse);
+        commands.forEach(this.registry.updateRequests()::onNoResponse);
+        commands.forEach(this.pauses::onNoResponse);
         reconcileLater(keys);
     }
 

@@ -83,6 +83,9 @@ final class PauseRequests {
         /** When the registry map confirmed the command, or {@code null} until then. */
         private @Nullable Instant writtenAt;
 
+        /** Whether an earlier command may have taken effect. */
+        private boolean inDoubt;
+
         Change(Pending request, ChildKey key) {
             this.request = request;
             this.key = key;
@@ -147,6 +150,7 @@ final class PauseRequests {
                 // The quorum was lost since, so the write may have gone to the minority
                 // side of a partition.
                 change.writtenAt = null;
+                change.inDoubt = true;
             }
             if (change.writtenAt != null) {
                 awaitEffect(change, row);
@@ -231,11 +235,16 @@ final class PauseRequests {
         this.unconfirmed.clear();
     }
 
-    /** Fail the changes that the durable store has rejected. The child is unchanged. */
+    void onNoResponse(RegistryCommand command) {
+        changesOf(command.key()).forEach((change) -> change.inDoubt |= command.equals(change.command));
+    }
+
+    /** Fail the changes that the durable store has rejected. */
     void onRejected(ChildKey key, String reason) {
         changesOf(key).stream()
             .filter((change) -> change.writtenAt == null)
-            .forEach((change) -> end(change, new ChildError.NotStored(key, reason)));
+            .forEach((change) -> end(change, change.inDoubt ? new ChildError.TimedOut(key, "the registry map")
+                    : new ChildError.NotStored(key, reason)));
     }
 
     private void expire(long number) {

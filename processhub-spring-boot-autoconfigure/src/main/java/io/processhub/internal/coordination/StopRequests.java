@@ -319,11 +319,12 @@ final class StopRequests {
         }
     }
 
-    /** Fail the stops whose removal the durable store has rejected. The child remains. */
+    /** Fail the stops whose removal the durable store has rejected. */
     void onRejected(ChildKey key, String reason) {
         for (Stop stop : List.copyOf(this.byKey.getOrDefault(key, List.of()))) {
             if (stop.holders == null) {
-                fail(stop, new ChildError.NotStored(key, reason));
+                fail(stop, stop.inDoubt ? new ChildError.TimedOut(key, "the registry map")
+                        : new ChildError.NotStored(key, reason));
             }
         }
     }

@@ -4,10 +4,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -59,6 +61,9 @@ public final class UpdateRequests {
         private final SequencedMap<ChildKey, Boolean> updated = new LinkedHashMap<>();
 
         private final List<ChildError> errors;
+
+        /** The children whose change may have been executed without a response. */
+        private final Set<ChildKey> inDoubt = new HashSet<>();
 
         private int open;
 
@@ -150,11 +155,20 @@ public final class UpdateRequests {
                         + wanted.type() + "; stop the child and start it with the new type");
     }
 
-    /** Fail the change that the durable store has rejected. The child is unchanged. */
+    /** Record that the outcome of a command is unknown, if it was the waiting change. */
+    public void onNoResponse(RegistryCommand command) {
+        Change next = next(command.key());
+        if (next != null && command instanceof RegistryCommand.ChangeSpec change && next.spec().equals(change.spec())) {
+            next.call().inDoubt.add(command.key());
+        }
+    }
+
+    /** Fail the change that the durable store has rejected. */
     public void onRejected(ChildKey key, String reason) {
         Change next = next(key);
         if (next != null) {
-            end(next, new ChildError.NotStored(key, reason));
+            end(next, next.call().inDoubt.contains(key) ? new ChildError.TimedOut(key, "the registry map")
+                    : new ChildError.NotStored(key, reason));
         }
     }
 
