@@ -46,7 +46,7 @@ final class StartRequestHandler {
      * starts the child even if it is not the owner, and a migration corrects the
      * placement.
      */
-    private static final int MAX_HOPS = 3;
+    static final int MAX_HOPS = 3;
 
     private static final Duration SYNC_POLL = Duration.ofMillis(50);
 

@@ -153,11 +153,11 @@ final class StartRequests {
     private void sendNext(PendingStart start) {
         for (List<ChildSpec> next = start.next(this.member.now()); !next.isEmpty(); next = start
             .next(this.member.now())) {
-            route(start, next);
+            route(start, next, 0);
         }
     }
 
-    private void route(PendingStart start, List<ChildSpec> specs) {
+    private void route(PendingStart start, List<ChildSpec> specs, int hops) {
         Map<ChildKey, List<Member>> owners = specs.isEmpty() ? Map.of() : this.strategies.owners(specs);
         if (owners == null) {
             specs.forEach((spec) -> start.fail(StrategyCalls.unknownOwner(spec.key())));
@@ -174,13 +174,13 @@ final class StartRequests {
                 byOwner.computeIfAbsent(owning.getFirst(), (owner) -> new ArrayList<>()).add(spec);
             }
         }
-        byOwner.forEach((owner, owned) -> send(start, owner, owned));
+        byOwner.forEach((owner, owned) -> send(start, owner, owned, hops));
     }
 
-    private void send(PendingStart start, Member owner, List<ChildSpec> specs) {
+    private void send(PendingStart start, Member owner, List<ChildSpec> specs, int hops) {
         for (List<ChildSpec> chunk : Outbox.chunks(specs)) {
             this.member.send(owner.node(),
-                    new Message.StartChildren(this.member.node(), start.call().request(), chunk, 0,
+                    new Message.StartChildren(this.member.node(), start.call().request(), chunk, hops,
                             start.call().awaitBuilt(), start.call().unlessStopped(), start.paceMillis(),
                             start.call().timeout().toMillis()));
         }
@@ -265,14 +265,15 @@ final class StartRequests {
 
     /**
      * If a request was sent to a member that has left, resend it to the child's new
-     * owner.
+     * owner. That member must not forward it, because it may not know of the departure
+     * yet.
      */
     void membersChanged() {
         for (PendingStart start : List.copyOf(this.pending.values())) {
             route(start, start.inFlight().stream().filter((spec) -> {
                 Member asked = start.recipient(spec.key());
                 return asked == null || !this.member.membership().isPresent(asked.id());
-            }).toList());
+            }).toList(), StartRequestHandler.MAX_HOPS);
             sendNext(start);
             expectReplicas(start, start.awaitingReplicas());
             completeIfDone(start);

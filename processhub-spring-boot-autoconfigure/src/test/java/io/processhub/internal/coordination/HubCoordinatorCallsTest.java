@@ -95,6 +95,17 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
+    void resentStartIsNotForwardedToTheMemberThatHasLeft() {
+        CoordinatorHarness caller = CoordinatorHarness.withB();
+        caller.receive(new CoordinatorInput.Start(1, ownedBy(B, 10, A, B), List.of(), false, TIMEOUT));
+        caller.nodes(A);
+        CoordinatorHarness unaware = CoordinatorHarness.withB();
+        unaware.receive(caller.sent(A, Message.StartChildren.class).getFirst());
+        assertThat(unaware.sent(B, Message.StartChildren.class)).isEmpty();
+        assertThat(unaware.take(Effect.CallMap.class)).hasSize(1);
+    }
+
+    @Test
     void startIsHandledLocallyAfterTooManyForwards() {
         CoordinatorHarness one = CoordinatorHarness.withB();
         List<ChildSpec> ofB = ownedBy(B, 10, A, B);
