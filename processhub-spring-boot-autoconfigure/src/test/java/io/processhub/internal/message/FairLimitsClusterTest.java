@@ -164,7 +164,10 @@ class FairLimitsClusterTest {
     @ValueSource(booleans = { false, true })
     void aPauseHoldsThroughAKillAndARollingDeploymentThatRemovesTheLimit(boolean postponed) {
         List<ProcessHubTemplate> hubs = start(3, "max-per-second=20");
+        // A slow sender would otherwise leave no backlog.
+        hubs.getFirst().pauseMessages(PARTNER);
         Mailing.send(hubs.getFirst(), "tenant", 200);
+        hubs.getFirst().resumeMessages(PARTNER);
         Mailing.awaitMore(5);
         if (postponed) {
             Mailing.partner = (_) -> {
