@@ -113,8 +113,10 @@ class CallStreamClusterTest {
                 assertThat(carriedOut).as("calls from %s to %s, in order and without duplicates", this.name, key)
                     .isSortedAccordingTo((a, b) -> (a < b) ? -1 : 1)
                     .doesNotHaveDuplicates();
-                assertThat(new HashSet<>(carriedOut)).as("executed calls include all successful calls")
-                    .containsAll(this.answered.getOrDefault(key, new ConcurrentLinkedQueue<>()));
+                // AssertJ's containsAll takes quadratic time.
+                assertThat(this.answered.getOrDefault(key, new ConcurrentLinkedQueue<>()))
+                    .as("all successful calls were executed")
+                    .allMatch(new HashSet<>(carriedOut)::contains);
             });
         }
 
