@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Batches state commands, which normally belong to one Hazelcast partition. One batch is
  * in flight at a time, and commands that arrive meanwhile form the next batch. A single
- * command is therefore sent immediately, and many moving children share one operation. A
+ * command is therefore normally sent immediately, and many moving children share one operation. A
  * batch whose response is lost delays the next one only for a limited time.
  * <p>
  * Nothing is retried here. The children of a failed batch are spread over several smaller
@@ -63,6 +64,8 @@ public final class StateQueue<C extends StateQueue.Command, R> {
 
     private final Duration batchTimeout;
 
+private final Supplier<Duration> batchDelay;
+
     private final Function<List<C>, CompletionStage<Map<ChildKey, R>>> map;
 
     /** The children whose last command failed, and the sequence of the next one. */
@@ -79,15 +82,28 @@ public final class StateQueue<C extends StateQueue.Command, R> {
      * child
      */
     public StateQueue(Duration batchTimeout, Function<List<C>, CompletionStage<Map<ChildKey, R>>> map) {
-        this.batchTimeout = batchTimeout;
+        this(batchTimeout, () -> Duration.ZERO, map);
+}
+
+/**
+ * Create an empty queue that may delay its batches.
+ * @param batchDelay how long to collect further commands before sending a batch
+ */
+public StateQueue(Duration batchTimeout, Supplier<Duration> batchDelay, Function<List<C>, CompletionStage<Map<ChildKey, R>>> map) {
+this.batchTimeout = batchTimeout;
+this.batchDelay = batchDelay;
         this.map = map;
     }
 
     /** Create a queue for a store that blocks until it has executed a batch. */
     static <C extends Command, R> StateQueue<C, R> blocking(Function<List<C>, Map<ChildKey, R>> store) {
-        Executor threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(),
+        return blocking(() -> Duration.ZERO, store);
+}
+
+static <C extends Command, R> StateQueue<C, R> blocking(Supplier<Duration> batchDelay, Function<List<C>, Map<ChildKey, R>> store) {
+Executor threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(),
                 Threads.virtual("processhub-store"));
-        return new StateQueue<>(Duration.ofSeconds(1),
+        return new StateQueue<>(Duration.ofSeconds(1), batchDelay,
                 (batch) -> CompletableFuture.supplyAsync(() -> store.apply(batch), threads));
     }
 
@@ -159,6 +175,16 @@ public final class StateQueue<C extends StateQueue.Command, R> {
         }
 
         private void sendNext() {
+Duration delay = StateQueue.this.batchDelay.get();
+if (delay.isZero()) {
+sendWaiting();
+}
+else {
+CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run).execute(this::sendWaiting);
+}
+}
+
+private void sendWaiting() {
             Map<ChildKey, Call<C, R>> batch = next();
             if (!batch.isEmpty()) {
                 CompletableFuture<Void> turn = new CompletableFuture<>();

@@ -1,6 +1,7 @@
 package io.processhub.internal.store;
 
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,7 +47,7 @@ public final class StateRows {
 
     private final @Nullable RollbackDetector rollbacks;
 
-    private final StateQueue<Request, StoredState> stops = StateQueue.blocking(this::deleteStopped);
+    private final StateQueue<Request, StoredState> stops = StateQueue.blocking(this::batchDelay, this::deleteStopped);
 
     private final StateQueue<Request, StoredState> queue;
 
@@ -60,11 +61,11 @@ public final class StateRows {
      */
     private final StateQueue<Request, StoredState> openings;
 
-    private final StateQueue<Lookup, Receipt> lookups = StateQueue.blocking(this::findKeys);
+    private final StateQueue<Lookup, Receipt> lookups = StateQueue.blocking(this::batchDelay, this::findKeys);
 
-    private final StateQueue<KeyListing, List<UUID>> listings = StateQueue.blocking(this::readKeys);
+    private final StateQueue<KeyListing, List<UUID>> listings = StateQueue.blocking(this::batchDelay, this::readKeys);
 
-    private final StateQueue<StateQueue.Command, Entry> existenceChecks = StateQueue.blocking(this::readVersions);
+    private final StateQueue<StateQueue.Command, Entry> existenceChecks = StateQueue.blocking(this::batchDelay, this::readVersions);
 
     /** Distinguishes this member from another one that holds the same epoch. */
     private final int writer = new SecureRandom().nextInt(Integer.MAX_VALUE);
@@ -101,12 +102,16 @@ public final class StateRows {
         this.clock = clock;
         this.rollbacks = (database != null && entities instanceof ConditionalEntityStore store)
                 ? new RollbackDetector(store, database) : null;
-        this.queue = StateQueue.blocking((batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
-        this.longWrites = StateQueue.blocking((batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
-        this.openings = StateQueue.blocking((batch) -> monitor.record(() -> update(batch)));
+        this.queue = StateQueue.blocking(this::batchDelay, (batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
+        this.longWrites = StateQueue.blocking(this::batchDelay, (batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
+        this.openings = StateQueue.blocking(this::batchDelay, (batch) -> monitor.record(() -> update(batch)));
     }
 
-    /** Return the detector, which needs the table of keys. */
+    private Duration batchDelay() {
+return (this.database != null) ? this.database.batchDelay() : Duration.ZERO;
+}
+
+/** Return the detector, which needs the table of keys. */
     public @Nullable RollbackDetector rollbacks() {
         return supportsTransactions() ? this.rollbacks : null;
     }

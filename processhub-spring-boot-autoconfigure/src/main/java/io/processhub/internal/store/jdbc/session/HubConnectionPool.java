@@ -10,6 +10,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -53,6 +55,11 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     /** How many borrowers may pass one that no call waits for. */
     private static final int MAX_OVERTAKERS = 4;
 
+/** Below this latency, a call can afford to miss a batch. */
+private static final Duration SLOW = Duration.ofMillis(250);
+
+private static final Duration MAX_BATCH_DELAY = Duration.ofMillis(125);
+
     private final DataSource driver;
 
     private final PrimaryServer primary;
@@ -75,6 +82,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     /** The connections that are being opened or checked. */
     private int preparing;
+
+/** How many idle connections are withheld from borrowers that may still be passed. */
+private int reserved;
 
     /** After a failure, the server may have no connection to spare. */
     private long nextRefill = Time.nanos();
@@ -178,7 +188,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
                 this.primary.watch(this.driver);
             }
             return (Connection) Proxy.newProxyInstance(HubConnectionPool.class.getClassLoader(),
-                    new Class<?>[] { Connection.class }, new Borrowed(request.result.get()));
+                    new Class<?>[] { Connection.class }, new Borrowed(request.result.get(), background));
         }
         catch (InterruptedException ex) {
             update(() -> {
@@ -237,7 +247,10 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             startLogin();
             return unwanted.add(this.idle.remove());
         }
-        if (next != null && !next.tracked().needsCheck()) {
+        if (next != null && this.idle.size() <= this.reserved && this.waiting.stream().allMatch((request) -> request.mayBePassed > 0)) {
+return false;
+}
+if (next != null && !next.tracked().needsCheck()) {
             return this.waiting.removeFirst().result.complete(this.idle.remove());
         }
         // A check takes one round trip, so it does not wait for a login.
@@ -394,7 +407,26 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         return this.primary.latency();
     }
 
-    /** Return the permits that limit polls to a quarter of the connections. */
+    /**
+ * Return how long to collect commands for a batch. On a slow database, a command that just misses a batch would wait for a whole round trip.
+ */
+Duration batchDelay() {
+Duration latency = latency();
+return (latency.compareTo(SLOW) < 0) ? Duration.ZERO : Collections.min(List.of(latency.dividedBy(16), MAX_BATCH_DELAY));
+}
+
+/**
+ * Keep the connection of a batch free until the next one has been collected. A poll would otherwise take it for a whole round trip.
+ */
+private void reserveForNextBatch() {
+long delay = batchDelay().toNanos();
+if (delay > 0) {
+update(() -> this.reserved++);
+CompletableFuture.delayedExecutor(2 * delay, TimeUnit.NANOSECONDS, THREADS::start).execute(() -> update(() -> this.reserved--));
+}
+}
+
+/** Return the permits that limit polls to a quarter of the connections. */
     Semaphore polls() {
         return this.polls;
     }
@@ -460,8 +492,11 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
         private final AtomicBoolean returned = new AtomicBoolean();
 
-        Borrowed(Pooled pooled) {
-            this.pooled = pooled;
+        private final boolean background;
+
+Borrowed(Pooled pooled, boolean background) {
+this.pooled = pooled;
+this.background = background;
         }
 
         @Override
@@ -485,6 +520,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             boolean reusable = false;
             try {
                 reusable = !this.pooled.connection().isClosed();
+if (reusable && !this.background) {
+reserveForNextBatch();
+}
             }
             finally {
                 this.pooled.tracked().markUsed();
