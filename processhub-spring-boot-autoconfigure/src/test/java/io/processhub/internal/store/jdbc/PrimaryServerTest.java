@@ -148,7 +148,7 @@ class PrimaryServerTest {
     }
 
     @Test
-    void aLoginThatFellSilentWithTheOtherConnectionsIsReplacedToo() throws IOException {
+    void aLoginThatStoppedRespondingWithTheOtherConnectionsIsReplacedToo() throws IOException {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         try (TestDatabase server = TestDatabase.postgres();
                 DatabaseEndpoint name = new DatabaseEndpoint(server.url())) {
