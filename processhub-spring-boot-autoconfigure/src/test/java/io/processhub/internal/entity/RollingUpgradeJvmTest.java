@@ -101,7 +101,7 @@ class RollingUpgradeJvmTest {
             this.deposits.add(new Deposit(wallet, cents, command, client.call(command)));
             repeat(client, random.nextInt(this.deposits.size()));
             // Pause, so that wallets are also passivated.
-            LockSupport.parkNanos(Duration.ofMillis(random.nextInt(2000)).toNanos());
+            LockSupport.parkNanos(Duration.ofMillis(random.nextInt(LongRun.size(6000, 2000))).toNanos());
         }
     }
 
