@@ -15,12 +15,16 @@ import com.hazelcast.map.IMap;
 import com.hazelcast.test.Accessors;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.support.HazelcastMembers;
+import io.processhub.support.RecordingClusterListener;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -68,19 +72,43 @@ class FailedRejoinClusterTest {
     @Test
     void failingLifecycleListenerDoesNotPreventLaterMerges() {
         HazelcastInstance member = this.members.start();
-        // Hazelcast calls the listeners in random order, until one throws.
-        for (int i = 0; i < 100; i++) {
-            member.getLifecycleService().addLifecycleListener((event) -> {
-                if (event.getState() == LifecycleState.MERGED) {
-                    throw new IllegalStateException("The application's listener failed");
-                }
-            });
-        }
+        addFailingListeners(member, LifecycleState.MERGED);
         Node node = Accessors.getNode(member);
 
         assertThatIllegalStateException().isThrownBy(() -> node.getClusterService().merge(node.getThisAddress()));
 
         assertThat(MapMergeService.isMerging(node.getNodeEngine())).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = { "MERGING", "MERGED" })
+    void hubCompletesAMergeAlthoughALifecycleListenerFails(LifecycleState failing) {
+        HazelcastInstance member = this.members.start();
+        RecordingClusterListener hub = new RecordingClusterListener();
+        HazelcastCluster cluster = new HazelcastCluster(member, "hub");
+        cluster.open(hub);
+        String formerId = hub.self();
+        addFailingListeners(member, failing);
+        this.members.awaitSafe();
+        Node node = Accessors.getNode(member);
+
+        ((MemberLauncher.Merger) node.getJoiner()).mergeInto(node.getThisAddress(),
+                node.getClusterService().getMemberListVersion());
+
+        await().untilAsserted(() -> assertThat(hub.self()).isNotEqualTo(formerId));
+        assertThat(cluster.isMerging()).isFalse();
+        assertThat(hub.ends).isEmpty();
+    }
+
+    /** Hazelcast calls the listeners in random order, until one throws. */
+    private static void addFailingListeners(HazelcastInstance member, LifecycleState failing) {
+        for (int i = 0; i < 100; i++) {
+            member.getLifecycleService().addLifecycleListener((event) -> {
+                if (event.getState() == failing) {
+                    throw new IllegalStateException("The application's listener failed");
+                }
+            });
+        }
     }
 
     private HazelcastInstance start(MergeHook hook) {
