@@ -4,11 +4,19 @@ import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 
+import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.ServiceConfig;
+import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import com.hazelcast.core.LifecycleListener;
+import com.hazelcast.core.LifecycleService;
+import com.hazelcast.instance.impl.LifecycleServiceImpl;
+import com.hazelcast.internal.cluster.ClusterStateListener;
 import com.hazelcast.internal.nio.Disposable;
 import com.hazelcast.internal.partition.InternalPartitionService;
 import com.hazelcast.map.impl.MapService;
@@ -16,6 +24,8 @@ import com.hazelcast.map.impl.recordstore.RecordStore;
 import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.spi.impl.merge.AbstractMergeRunnable;
 import com.hazelcast.spi.impl.merge.AbstractSplitBrainHandlerService;
+import io.processhub.internal.logging.EscapingLogger;
+import org.slf4j.Logger;
 
 /**
  * Keeps other maps from affecting the merge of the hubs' maps after a network partition.
@@ -23,19 +33,24 @@ import com.hazelcast.spi.impl.merge.AbstractSplitBrainHandlerService;
  * fails, it leaves that loop and discards the entries of the remaining maps.
  * <p>
  * Also lets a member finish the merge in a cluster of its own, if it cannot join the
- * target.
+ * target, and keeps a failing lifecycle listener from disrupting the merge.
  */
-public final class MapMergeService {
+public final class MapMergeService implements ClusterStateListener {
+
+    private static final Logger log = EscapingLogger.of(MapMergeService.class);
 
     private static final String NAME = "processhub:mapMerge";
 
     private static final String HANDLER = "splitBrainHandlerService";
 
+    private final LifecycleService lifecycle;
+
     private volatile boolean merging;
 
     /** Called by Hazelcast. */
     public MapMergeService(NodeEngine node) {
-        node.getHazelcastInstance().getLifecycleService().addLifecycleListener((event) -> {
+        this.lifecycle = node.getHazelcastInstance().getLifecycleService();
+        this.lifecycle.addLifecycleListener((event) -> {
             this.merging = event.getState() == LifecycleState.MERGING;
             if (this.merging) {
                 install(node);
@@ -59,6 +74,24 @@ public final class MapMergeService {
         return service != null && service.merging;
     }
 
+    /** Hazelcast freezes a cluster that is about to merge. */
+    @Override
+    @SuppressWarnings("unchecked")
+    public void onClusterStateChange(ClusterState state) {
+        if (state != ClusterState.FROZEN) {
+            return;
+        }
+        try {
+            Field field = LifecycleServiceImpl.class.getDeclaredField("lifecycleListeners");
+            field.setAccessible(true);
+            Map<UUID, LifecycleListener> listeners = (Map<UUID, LifecycleListener>) field.get(this.lifecycle);
+            listeners.replaceAll((_, each) -> (each instanceof GuardedListener) ? each : new GuardedListener(each));
+        }
+        catch (ReflectiveOperationException | RuntimeException ex) {
+            log.warn("Failed to guard Hazelcast's lifecycle listeners. One that throws can block a merge.", ex);
+        }
+    }
+
     private static void install(NodeEngine node) {
         MapService maps = node.getService(MapService.SERVICE_NAME);
         try {
@@ -72,6 +105,24 @@ public final class MapMergeService {
             throw new IllegalStateException(
                     "Failed to replace MapService." + HANDLER + " in Hazelcast " + HazelcastInternals.version(), ex);
         }
+    }
+
+    /** After an exception, Hazelcast would skip the other listeners and the merge. */
+    private record GuardedListener(LifecycleListener listener) implements LifecycleListener {
+
+        @Override
+        public void stateChanged(LifecycleEvent event) {
+            try {
+                this.listener.stateChanged(event);
+            }
+            catch (OutOfMemoryError ex) {
+                throw ex;
+            }
+            catch (Throwable ex) {
+                log.error("A Hazelcast lifecycle listener failed to handle {}. Continuing.", event.getState(), ex);
+            }
+        }
+
     }
 
     /** Decorates Hazelcast's handler, whose class and methods are not public. */
@@ -172,7 +223,7 @@ public final class MapMergeService {
 
         @Override
         public void dispose() {
-            // MERGED does not arrive if another lifecycle listener throws.
+            // MERGED does not arrive if a listener that was added meanwhile throws.
             this.node.<MapMergeService>getService(NAME).merging = false;
             this.application.dispose();
         }
