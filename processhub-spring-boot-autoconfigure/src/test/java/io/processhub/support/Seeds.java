@@ -75,7 +75,7 @@ public final class Seeds {
 
     private static String replay(String test, long seed) {
         return "To replay it: ./mvnw test -pl processhub-spring-boot-autoconfigure -Dtest=" + test
-                + " -Dprocesshub.seed=" + seed;
+                + " -DexcludedGroups=none -Dprocesshub.seed=" + seed;
     }
 
     /**
