@@ -38,6 +38,7 @@ class DistributionStrategiesClusterTest {
         return running.values().stream().collect(Collectors.groupingBy((member) -> member, Collectors.counting()));
     }
 
+    @Tag("long")
     @Test
     void boundedLoadLimitsEachShareAfterJoinAndCrash() throws Exception {
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new BoundedLoad())) {

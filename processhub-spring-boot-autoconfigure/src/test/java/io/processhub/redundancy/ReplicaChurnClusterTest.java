@@ -45,6 +45,7 @@ class ReplicaChurnClusterTest {
 
     private final Random random = new Random(Seeds.one());
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource
     void atMostOneReplicaIsActiveAndExactlyOneOnceSettled(Factor factor, int children,

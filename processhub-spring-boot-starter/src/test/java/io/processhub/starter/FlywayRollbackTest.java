@@ -42,6 +42,7 @@ class FlywayRollbackTest {
         }
     }
 
+    @Tag("long")
     @Test
     void mySql(CapturedOutput output) throws Exception {
         try (TestDatabase server = TestDatabase.mySql()) {

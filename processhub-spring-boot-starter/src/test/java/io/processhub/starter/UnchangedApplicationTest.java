@@ -324,6 +324,7 @@ class UnchangedApplicationTest {
     /**
      * To the database, a receiver that waits is indistinguishable from a frozen member.
      */
+    @Tag("long")
     @Test
     void idleTransactionLosesItsLocksAndTheErrorNamesTheProperty() {
         for (String manager : MANAGERS) {

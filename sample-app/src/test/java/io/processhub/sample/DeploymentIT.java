@@ -25,6 +25,7 @@ class DeploymentIT {
 
     private static final String CALL_ONLY = "processhub.cluster.call-only=true";
 
+    @Tag("long")
     @Test
     void aLoneInstanceIsReplacedGracefullyAndAfterAKill() throws Exception {
         try (Deployment platform = new Deployment("lone", 3)) {

@@ -66,6 +66,13 @@ class DashboardSecurityTest {
         return Stream.of(
                 argumentSet("MVC, session, context path", servlet, "/shop" + Shop.PAGE,
                         List.of("server.servlet.context-path=/shop")),
+                argumentSet("WebFlux, cookie, management port", reactive, Shop.PAGE,
+                        Stream.concat(SEPARATE_PORT.stream(), Stream.of(Shop.REACTIVE, "shop.cookie=true")).toList()));
+    }
+
+    static Stream<Arguments> otherSetups() {
+        List<Class<?>> reactive = List.of(ReactiveSecurity.class);
+        return Stream.of(
                 argumentSet("MVC, cookie, management port", List.of(ServletSecurity.class, CookieRepository.class),
                         Shop.PAGE, SEPARATE_PORT),
                 argumentSet("MVC, csrf.spa(), changed paths", List.of(ServletSecurity.class, Spa.class),
@@ -73,9 +80,7 @@ class DashboardSecurityTest {
                         List.of("management.endpoints.web.base-path=/manage",
                                 "management.endpoints.web.path-mapping.processhub=hubs")),
                 argumentSet("WebFlux, session, base path", reactive, "/shop" + Shop.PAGE,
-                        List.of(Shop.REACTIVE, "spring.webflux.base-path=/shop")),
-                argumentSet("WebFlux, cookie, management port", reactive, Shop.PAGE,
-                        Stream.concat(SEPARATE_PORT.stream(), Stream.of(Shop.REACTIVE, "shop.cookie=true")).toList()));
+                        List.of(Shop.REACTIVE, "spring.webflux.base-path=/shop")));
     }
 
     @ParameterizedTest
@@ -109,6 +114,13 @@ class DashboardSecurityTest {
             assertThat(this.page.count(".title button")).isZero();
             assertThat(this.page.text("main")).contains("The state is hidden").doesNotContain("Ada", "items");
         }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("otherSetups")
+    void rolesApplyInOtherSetups(List<Class<?>> beans, String path, List<String> properties) throws Exception {
+        operatorActsAndViewerOnlyLooks(beans, path, properties);
     }
 
     /** Sign in, which must return to the dashboard, and open the child's page. */

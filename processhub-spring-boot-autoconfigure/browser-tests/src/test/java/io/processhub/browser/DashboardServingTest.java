@@ -128,7 +128,7 @@ class DashboardServingTest {
         }
     }
 
-    @Tag("extended")
+    @Tag("long")
     @Test
     void pageBehindAPathPrefixReportsAFrozenOrDrainedMember() throws Exception {
         try (Chromium browser = Chromium.start();

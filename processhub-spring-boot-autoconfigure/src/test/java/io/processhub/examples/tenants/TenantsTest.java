@@ -45,6 +45,7 @@ class TenantsTest {
 
     private static final Queue<ProcessHubEvent.SourceDoubted> DOUBTS = new ConcurrentLinkedQueue<>();
 
+    @Tag("long")
     @Test
     void childrenFollowTableDuringMembershipChangesAndSurviveFailedPolls() {
         try (TestDatabase postgres = TestDatabase.postgres()) {

@@ -118,6 +118,7 @@ class ApplicationLifecycleJvmTest {
     /**
      * Resources with their own JVM shutdown hooks close concurrently with the context.
      */
+    @Tag("long")
     @Test
     void noChildIsLostWhenAJvmGetsASigterm() throws Exception {
         try (TestApplications applications = new TestApplications();

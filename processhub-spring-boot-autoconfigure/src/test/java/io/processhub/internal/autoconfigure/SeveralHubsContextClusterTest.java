@@ -118,7 +118,7 @@ class SeveralHubsContextClusterTest {
         });
     }
 
-    @Tag("extended")
+    @Tag("long")
     @Test
     void hubOnTwoOfThreeMembersIsIndependentOfThirdMember() {
         String[] quorum = { "processhub.hubs.games.partition-tolerance.strategy=majority-quorum" };

@@ -54,6 +54,7 @@ class StrategyExamplesClusterTest {
                     .toList());
     }
 
+    @Tag("long")
     @Test
     void allFiveStrategiesWorkTogether() throws Exception {
         List<ProcessHubTemplate> hubs = this.applications.startAll(3, Application.class,

@@ -182,8 +182,8 @@ class PartitionedStateClusterTest {
         await().untilAsserted(() -> assertThat(expected).isSubsetOf(this.losses));
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void deletionOnEitherSideIsFinal() {
         this.cluster.properties("spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1",
                 "processhub.durability.store=jdbc");
@@ -403,8 +403,8 @@ class PartitionedStateClusterTest {
         awaitBalances(0);
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void childThatBothSidesStartedKeepsTheStateThatOneSaved() {
         start();
         this.cluster.split(member(2));

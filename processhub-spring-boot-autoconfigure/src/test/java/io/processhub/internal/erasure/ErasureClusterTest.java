@@ -98,6 +98,7 @@ class ErasureClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void runningWorkBringsNothingBack() {
         try (TestDatabase database = TestDatabase.postgres();

@@ -234,6 +234,7 @@ class MemberPhasesClusterTest {
         assertThat(seen).doesNotContain(Optional.empty());
     }
 
+    @Tag("long")
     @Test
     void aWatchOnACallOnlyMemberWaitsWhileTheOnlyWorkerIsReplaced() {
         try (TestApplications cluster = TestApplications.withPreset(H2Databases.url(),

@@ -96,6 +96,7 @@ class NoProgressClusterTest {
         advanceUntil(hub, (_) -> local.vitals().messages().overdue().isZero() && local.vitals().messages().due() >= 3);
     }
 
+    @Tag("long")
     @Test
     void alarmsAndSchedulesThatWaitForTheDatabaseAreReported(CapturedOutput log) throws SQLException {
         ProcessHubTemplate hub = this.cluster.startHub(ScheduledApplication.class);

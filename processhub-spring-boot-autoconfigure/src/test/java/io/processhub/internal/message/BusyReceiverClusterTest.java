@@ -62,6 +62,7 @@ class BusyReceiverClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void aMessageIsFoundBehindAThousandSendersThatAPauseHoldsBack() {
         ProcessHubTemplate hub = this.cluster.startHub(Mailing.class);

@@ -138,6 +138,7 @@ class MessageCausesClusterTest {
         assertThat(awaitCause(other, "RECEIVER").path("blockedBy").asString()).isEqualTo(running);
     }
 
+    @Tag("long")
     @Test
     void aPostponementHoldsBackTheSendersNextMessage() {
         String first = this.hub.send(message("postponing", "postpone"));

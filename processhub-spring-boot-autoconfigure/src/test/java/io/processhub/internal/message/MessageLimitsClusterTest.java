@@ -97,8 +97,8 @@ class MessageLimitsClusterTest {
         assertThat(this.partner.rejected).as("rejections").hasValue(0);
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void thePartnerRejectsNothingThroughAJoinAndALeave() {
         ProcessHubTemplate first = this.cluster.startHub(Billing.class, LIMITS);
         ProcessHubTemplate second = this.cluster.startHub(Billing.class, LIMITS);

@@ -76,7 +76,7 @@ class HotSwapClusterTest {
         assertThat(this.witness.violations()).isEmpty();
     }
 
-    @Tag("extended")
+    @Tag("long")
     @Test
     void countsHaveNoGapsThroughARollingRestartUnderAQuorum() throws Exception {
         int children = 30;

@@ -64,6 +64,7 @@ class DatabaseArbiterClusterTest {
         this.hubs.awaitRunning(CHILDREN);
     }
 
+    @Tag("long")
     @Test
     void connectedMembersContinueWithoutDatabase() throws Exception {
         TestMember first = this.hubs.join();

@@ -116,6 +116,7 @@ class EntityLifeClusterTest {
         });
     }
 
+    @Tag("long")
     @Test
     void entitiesThatAreDeletedWhileASurvivorReactivatesThemStayDeleted() {
         try (Trial trial = new Trial(Disturbance.KILL)) {
@@ -186,6 +187,7 @@ class EntityLifeClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void deletionIsNotAcknowledgedWhileTheNextHolderWouldReactivateTheEntity() {
         try (Trial trial = new Trial(Disturbance.KILL)) {

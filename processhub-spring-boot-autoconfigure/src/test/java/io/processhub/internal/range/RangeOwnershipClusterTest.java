@@ -140,6 +140,7 @@ class RangeOwnershipClusterTest {
         assertThat(this.events).noneMatch((event) -> event.toString().contains("@entity//"));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(booleans = { false, true })
     void onlyEntitiesThatWorkUncalledContinueByThemselves(boolean killed) {

@@ -30,6 +30,7 @@ class ScheduleOutageClusterTest {
 
     private static final Jobs jobs = new Jobs("2027-01-10T12:00:00Z");
 
+    @Tag("long")
     @Test
     void theRunHappensAlthoughItsMemberShutsDownDuringTheOutage(CapturedOutput output) throws IOException {
         try (TestDatabase server = TestDatabase.postgres();

@@ -156,6 +156,7 @@ class ArbiterSimulationTest {
      * The links fail silently and at different times, so each side receives one more
      * confirmation from some members of the other side.
      */
+    @Tag("long")
     @Test
     void threeOfFiveKeepTheirQuorumWhenTheLinksToTheOthersFallSilentInTurn() {
         Seeds.run(30, (seed) -> {

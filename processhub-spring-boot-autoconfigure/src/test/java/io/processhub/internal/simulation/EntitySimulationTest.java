@@ -66,6 +66,7 @@ class EntitySimulationTest {
             .isPositive();
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("strategies")
     void renewingTheClaimOfARangeAmongFaultsLosesNothing(PartitionToleranceStrategy tolerance) {
@@ -117,7 +118,7 @@ class EntitySimulationTest {
         return Stream.of(new MajorityQuorum(1, true), new DatabaseArbiter(Duration.ofSeconds(15)), new Divergence());
     }
 
-    @Tag("extended")
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("mutants")
     void simulationDetectsMutant(Mutant mutant) throws Exception {

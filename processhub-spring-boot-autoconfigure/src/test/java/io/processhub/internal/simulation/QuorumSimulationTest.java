@@ -49,7 +49,7 @@ class QuorumSimulationTest {
         assertCallsComplete(SEEDS / 5, (seed) -> Chaos.withPartialPartitions(seed, tolerance));
     }
 
-    @Tag("extended")
+    @Tag("long")
     @Test
     void everyChildRunsAgainAfterStarvedMembersMerge() {
         assertCallsComplete(SEEDS, (seed) -> Chaos.starving(seed, new MajorityQuorum(5, true)));

@@ -271,6 +271,7 @@ class SlowMembersSimulationTest {
     }
 
     /** The others may learn only after the pause that the member is leaving. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = { 2, 3 })
     void aMemberThatPausesWhileItLeavesIsNotEvicted(int members) {
@@ -340,6 +341,7 @@ class SlowMembersSimulationTest {
     /**
      * The shutdown timeout, or the orchestrator, ends them before their work has ended.
      */
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({ "1, 300", "2, 300", "1, 3000", "2, 3000", "2, 6000" })
     void membersThatCannotHandOverDuringAnOutageStopNobodyElse(int count, int millis) {
@@ -395,6 +397,7 @@ class SlowMembersSimulationTest {
         });
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = { 3, 5 })
     void aMemberThatAloneSeesItsConnectionsCloseDoesNotEvictTheMajority(int members) {

@@ -144,6 +144,7 @@ class VotingScenariosTest {
      * Includes a start that arrives after the lease has expired but before the member
      * reports the loss of quorum.
      */
+    @Tag("long")
     @Test
     void startFailsPromptlyAtAnyTimeDuringLossOfQuorum() {
         Seeds.run(130, (seed) -> {

@@ -204,6 +204,7 @@ class DatabaseFailoverClusterTest {
     }
 
     /** The server is healthy, and has a session that is not in a transaction. */
+    @Tag("long")
     @Test
     void transactionEndsIfOnlyItsConnectionIsLost(CapturedOutput output) throws Exception {
         try (TestDatabase server = TestDatabase.postgres();

@@ -67,8 +67,8 @@ class DurablePartitionClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void stopFencesTheOtherSideAndOutlastsItsOwn() {
         try (AccountCluster cluster = new AccountCluster(H2Databases.url())) {
             Queue<StateLostEvent> losses = cluster.recordLosses();

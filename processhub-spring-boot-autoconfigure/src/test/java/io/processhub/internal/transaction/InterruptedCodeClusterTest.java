@@ -191,6 +191,7 @@ class InterruptedCodeClusterTest {
         await().untilAsserted(() -> assertThat(interrupted).containsExactly(true, true));
     }
 
+    @Tag("long")
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void failureThatFollowsALongJoinNamesTheTimeout(CapturedOutput log) {

@@ -3,7 +3,7 @@ package io.processhub.internal.transaction;
 import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 
-@Tag("extended")
+@Tag("long")
 class MySqlTransactionsClusterTest extends DatabaseContracts {
 
     @Override

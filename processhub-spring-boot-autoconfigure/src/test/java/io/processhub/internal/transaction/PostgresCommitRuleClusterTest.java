@@ -35,6 +35,7 @@ class PostgresCommitRuleClusterTest extends CommitRuleClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void shorterIdleTimeoutOfTheApplicationStaysInForce() throws Accounts.Refused {
         try (TestDatabase own = TestDatabase.postgres();

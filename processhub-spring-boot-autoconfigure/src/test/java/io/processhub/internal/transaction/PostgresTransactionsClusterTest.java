@@ -53,6 +53,7 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
         account.assertState(100L, 1L);
     }
 
+    @Tag("long")
     @Test
     void keyedWriteCostsUnderOneKilobyteOfLog() throws Exception {
         assertKeyOutlasts(1500);

@@ -155,6 +155,7 @@ class MySqlTest {
 
     }
 
+    @Tag("long")
     @Nested
     class Discovery extends DiscoveryContract {
 
