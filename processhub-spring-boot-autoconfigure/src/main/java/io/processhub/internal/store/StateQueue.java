@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Batches state commands, which normally belong to one Hazelcast partition. One batch is
  * in flight at a time, and commands that arrive meanwhile form the next batch. A single
- * command is therefore normally sent immediately, and many moving children share one operation. A
- * batch whose response is lost delays the next one only for a limited time.
+ * command is therefore normally sent immediately, and many moving children share one
+ * operation. A batch whose response is lost delays the next one only for a limited time.
  * <p>
  * Nothing is retried here. The children of a failed batch are spread over several smaller
  * ones for their next commands, until a locked or unreadable row fails alone. Its next
@@ -64,7 +64,7 @@ public final class StateQueue<C extends StateQueue.Command, R> {
 
     private final Duration batchTimeout;
 
-private final Supplier<Duration> batchDelay;
+    private final Supplier<Duration> batchDelay;
 
     private final Function<List<C>, CompletionStage<Map<ChildKey, R>>> map;
 
@@ -83,25 +83,27 @@ private final Supplier<Duration> batchDelay;
      */
     public StateQueue(Duration batchTimeout, Function<List<C>, CompletionStage<Map<ChildKey, R>>> map) {
         this(batchTimeout, () -> Duration.ZERO, map);
-}
+    }
 
-/**
- * Create an empty queue that may delay its batches.
- * @param batchDelay how long to collect further commands before sending a batch
- */
-public StateQueue(Duration batchTimeout, Supplier<Duration> batchDelay, Function<List<C>, CompletionStage<Map<ChildKey, R>>> map) {
-this.batchTimeout = batchTimeout;
-this.batchDelay = batchDelay;
+    /**
+     * Create an empty queue that may delay its batches.
+     * @param batchDelay how long to collect further commands before sending a batch
+     */
+    public StateQueue(Duration batchTimeout, Supplier<Duration> batchDelay,
+            Function<List<C>, CompletionStage<Map<ChildKey, R>>> map) {
+        this.batchTimeout = batchTimeout;
+        this.batchDelay = batchDelay;
         this.map = map;
     }
 
     /** Create a queue for a store that blocks until it has executed a batch. */
     static <C extends Command, R> StateQueue<C, R> blocking(Function<List<C>, Map<ChildKey, R>> store) {
         return blocking(() -> Duration.ZERO, store);
-}
+    }
 
-static <C extends Command, R> StateQueue<C, R> blocking(Supplier<Duration> batchDelay, Function<List<C>, Map<ChildKey, R>> store) {
-Executor threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(),
+    static <C extends Command, R> StateQueue<C, R> blocking(Supplier<Duration> batchDelay,
+            Function<List<C>, Map<ChildKey, R>> store) {
+        Executor threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(),
                 Threads.virtual("processhub-store"));
         return new StateQueue<>(Duration.ofSeconds(1), batchDelay,
                 (batch) -> CompletableFuture.supplyAsync(() -> store.apply(batch), threads));
@@ -175,16 +177,17 @@ Executor threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECO
         }
 
         private void sendNext() {
-Duration delay = StateQueue.this.batchDelay.get();
-if (delay.isZero()) {
-sendWaiting();
-}
-else {
-CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run).execute(this::sendWaiting);
-}
-}
+            Duration delay = StateQueue.this.batchDelay.get();
+            if (delay.isZero()) {
+                sendWaiting();
+            }
+            else {
+                CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                    .execute(this::sendWaiting);
+            }
+        }
 
-private void sendWaiting() {
+        private void sendWaiting() {
             Map<ChildKey, Call<C, R>> batch = next();
             if (!batch.isEmpty()) {
                 CompletableFuture<Void> turn = new CompletableFuture<>();

@@ -65,7 +65,8 @@ public final class StateRows {
 
     private final StateQueue<KeyListing, List<UUID>> listings = StateQueue.blocking(this::batchDelay, this::readKeys);
 
-    private final StateQueue<StateQueue.Command, Entry> existenceChecks = StateQueue.blocking(this::batchDelay, this::readVersions);
+    private final StateQueue<StateQueue.Command, Entry> existenceChecks = StateQueue.blocking(this::batchDelay,
+            this::readVersions);
 
     /** Distinguishes this member from another one that holds the same epoch. */
     private final int writer = new SecureRandom().nextInt(Integer.MAX_VALUE);
@@ -102,16 +103,18 @@ public final class StateRows {
         this.clock = clock;
         this.rollbacks = (database != null && entities instanceof ConditionalEntityStore store)
                 ? new RollbackDetector(store, database) : null;
-        this.queue = StateQueue.blocking(this::batchDelay, (batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
-        this.longWrites = StateQueue.blocking(this::batchDelay, (batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
+        this.queue = StateQueue.blocking(this::batchDelay,
+                (batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
+        this.longWrites = StateQueue.blocking(this::batchDelay,
+                (batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
         this.openings = StateQueue.blocking(this::batchDelay, (batch) -> monitor.record(() -> update(batch)));
     }
 
     private Duration batchDelay() {
-return (this.database != null) ? this.database.batchDelay() : Duration.ZERO;
-}
+        return (this.database != null) ? this.database.batchDelay() : Duration.ZERO;
+    }
 
-/** Return the detector, which needs the table of keys. */
+    /** Return the detector, which needs the table of keys. */
     public @Nullable RollbackDetector rollbacks() {
         return supportsTransactions() ? this.rollbacks : null;
     }

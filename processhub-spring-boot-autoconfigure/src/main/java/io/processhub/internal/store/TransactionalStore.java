@@ -35,8 +35,11 @@ public interface TransactionalStore {
     /** Return whether the database has responded recently, without querying it. */
     boolean isResponding();
 
-/** Return how long to collect commands for a batch, which is zero unless the database is slow. */
-Duration batchDelay();
+    /**
+     * Return how long to collect commands for a batch, which is zero unless the database
+     * is slow.
+     */
+    Duration batchDelay();
 
     Duration keyRetention();
 

@@ -152,12 +152,12 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public boolean isResponding() {
         return this.executor.isResponding();
-}
+    }
 
-@Override
-public Duration batchDelay() {
-return this.executor.batchDelay();
-}
+    @Override
+    public Duration batchDelay() {
+        return this.executor.batchDelay();
+    }
 
     @Override
     public Duration keyRetention() {

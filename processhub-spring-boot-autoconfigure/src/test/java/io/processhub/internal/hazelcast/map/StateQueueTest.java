@@ -81,20 +81,22 @@ class StateQueueTest {
     }
 
     /** Retried, because this thread may be paused for longer than the delay. */
-@Test
-void commandsWithinTheDelayShareTheFirstBatch() {
-await().untilAsserted(() -> {
-List<Integer> sizes = new CopyOnWriteArrayList<>();
-StateQueue<StateCommand, StoredState> delayed = new StateQueue<>(Duration.ofMinutes(1), () -> Duration.ofMillis(50), (commands) -> {
-sizes.add(commands.size());
-return CompletableFuture.completedFuture(Map.of());
-});
-CompletableFuture.allOf(delayed.send(save("a")), delayed.send(save("b"))).join();
-assertThat(sizes).containsExactly(2);
-});
-}
+    @Test
+    void commandsWithinTheDelayShareTheFirstBatch() {
+        await().untilAsserted(() -> {
+            List<Integer> sizes = new CopyOnWriteArrayList<>();
+            StateQueue<StateCommand, StoredState> delayed = new StateQueue<>(Duration.ofMinutes(1),
+                    () -> Duration.ofMillis(50), (commands) -> {
+                        sizes.add(commands.size());
+                        return CompletableFuture.completedFuture(Map.of());
+                    });
+            CompletableFuture.allOf(delayed.send(save("a")), delayed.send(save("b"))).join();
+            assertThat(sizes).containsExactly(2);
+        });
+    }
 
-@Test void lostResponseDelaysNextBatchOnlyUntilTimeout() {
+    @Test
+    void lostResponseDelaysNextBatchOnlyUntilTimeout() {
         StateQueue<StateCommand, StoredState> shortTimeout = queue(Duration.ofMillis(100));
         CompletableFuture<StoredState> first = shortTimeout.send(save("a"));
         CompletableFuture<StoredState> second = shortTimeout.send(save("b"));

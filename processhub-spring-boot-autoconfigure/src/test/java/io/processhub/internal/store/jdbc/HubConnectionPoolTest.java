@@ -49,32 +49,36 @@ class HubConnectionPoolTest {
         }
     }
 
-    /** Retried, because this thread may be paused for longer than the reservation lasts. */
-@Test
-void onASlowDatabaseAPollDoesNotTakeTheConnectionBetweenTwoBatches() {
-DataSource driver = new DriverManagerDataSource(H2Databases.url());
-PrimaryServer primary = new PrimaryServer();
-ReflectionTestUtils.setField(ReflectionTestUtils.getField(primary, "watcher"), "latency", Duration.ofSeconds(20));
-try (HubConnectionPool pool = new HubConnectionPool(driver, primary, () -> driver,
-new HubConnectionPool.Settings(1, TestApplications.LONG, Duration.ofHours(1)))) {
-List<?> waiting = (List<?>) ReflectionTestUtils.getField(pool, "waiting");
-SqlExecutor executor = new SqlExecutor(pool, TestApplications.LONG);
-assertThat(executor.batchDelay()).isEqualTo(Duration.ofMillis(125));
-await().untilAsserted(() -> {
-List<String> served = new CopyOnWriteArrayList<>();
-Thread poll;
-try (Connection _ = pool.getConnection()) {
-poll = Thread.startVirtualThread(() -> executor.poll((_) -> served.add("poll")));
-await().until(() -> !waiting.isEmpty());
-}
-executor.execute((_) -> served.add("batch"));
-poll.join();
-assertThat(served).containsExactly("batch", "poll");
-});
-}
-}
+    /**
+     * Retried, because this thread may be paused for longer than the reservation lasts.
+     */
+    @Test
+    void onASlowDatabaseAPollDoesNotTakeTheConnectionBetweenTwoBatches() {
+        DataSource driver = new DriverManagerDataSource(H2Databases.url());
+        PrimaryServer primary = new PrimaryServer();
+        ReflectionTestUtils.setField(ReflectionTestUtils.getField(primary, "watcher"), "latency",
+                Duration.ofSeconds(20));
+        try (HubConnectionPool pool = new HubConnectionPool(driver, primary, () -> driver,
+                new HubConnectionPool.Settings(1, TestApplications.LONG, Duration.ofHours(1)))) {
+            List<?> waiting = (List<?>) ReflectionTestUtils.getField(pool, "waiting");
+            SqlExecutor executor = new SqlExecutor(pool, TestApplications.LONG);
+            assertThat(executor.batchDelay()).isEqualTo(Duration.ofMillis(125));
+            await().untilAsserted(() -> {
+                List<String> served = new CopyOnWriteArrayList<>();
+                Thread poll;
+                try (Connection _ = pool.getConnection()) {
+                    poll = Thread.startVirtualThread(() -> executor.poll((_) -> served.add("poll")));
+                    await().until(() -> !waiting.isEmpty());
+                }
+                executor.execute((_) -> served.add("batch"));
+                poll.join();
+                assertThat(served).containsExactly("batch", "poll");
+            });
+        }
+    }
 
-@Test void aLateConnectionIsNotClosedInFavorOfAnUnfinishedLogin() throws SQLException {
+    @Test
+    void aLateConnectionIsNotClosedInFavorOfAnUnfinishedLogin() throws SQLException {
         try (HangingLogins driver = new HangingLogins(true);
                 HubConnectionPool pool = driver.pool(1, Duration.ofSeconds(1))) {
             pool.awaitFirstConnection();

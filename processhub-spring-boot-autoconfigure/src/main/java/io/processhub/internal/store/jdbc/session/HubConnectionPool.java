@@ -55,10 +55,10 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     /** How many borrowers may pass one that no call waits for. */
     private static final int MAX_OVERTAKERS = 4;
 
-/** Below this latency, a call can afford to miss a batch. */
-private static final Duration SLOW = Duration.ofMillis(250);
+    /** Below this latency, a call can afford to miss a batch. */
+    private static final Duration SLOW = Duration.ofMillis(250);
 
-private static final Duration MAX_BATCH_DELAY = Duration.ofMillis(125);
+    private static final Duration MAX_BATCH_DELAY = Duration.ofMillis(125);
 
     private final DataSource driver;
 
@@ -83,8 +83,8 @@ private static final Duration MAX_BATCH_DELAY = Duration.ofMillis(125);
     /** The connections that are being opened or checked. */
     private int preparing;
 
-/** How many idle connections are withheld from borrowers that may still be passed. */
-private int reserved;
+    /** How many idle connections are withheld from borrowers that may still be passed. */
+    private int reserved;
 
     /** After a failure, the server may have no connection to spare. */
     private long nextRefill = Time.nanos();
@@ -247,10 +247,11 @@ private int reserved;
             startLogin();
             return unwanted.add(this.idle.remove());
         }
-        if (next != null && this.idle.size() <= this.reserved && this.waiting.stream().allMatch((request) -> request.mayBePassed > 0)) {
-return false;
-}
-if (next != null && !next.tracked().needsCheck()) {
+        if (next != null && this.idle.size() <= this.reserved
+                && this.waiting.stream().allMatch((request) -> request.mayBePassed > 0)) {
+            return false;
+        }
+        if (next != null && !next.tracked().needsCheck()) {
             return this.waiting.removeFirst().result.complete(this.idle.remove());
         }
         // A check takes one round trip, so it does not wait for a login.
@@ -408,25 +409,29 @@ if (next != null && !next.tracked().needsCheck()) {
     }
 
     /**
- * Return how long to collect commands for a batch. On a slow database, a command that just misses a batch would wait for a whole round trip.
- */
-Duration batchDelay() {
-Duration latency = latency();
-return (latency.compareTo(SLOW) < 0) ? Duration.ZERO : Collections.min(List.of(latency.dividedBy(16), MAX_BATCH_DELAY));
-}
+     * Return how long to collect commands for a batch. On a slow database, a command that
+     * just misses a batch would wait for a whole round trip.
+     */
+    Duration batchDelay() {
+        Duration latency = latency();
+        return (latency.compareTo(SLOW) < 0) ? Duration.ZERO
+                : Collections.min(List.of(latency.dividedBy(16), MAX_BATCH_DELAY));
+    }
 
-/**
- * Keep the connection of a batch free until the next one has been collected. A poll would otherwise take it for a whole round trip.
- */
-private void reserveForNextBatch() {
-long delay = batchDelay().toNanos();
-if (delay > 0) {
-update(() -> this.reserved++);
-CompletableFuture.delayedExecutor(2 * delay, TimeUnit.NANOSECONDS, THREADS::start).execute(() -> update(() -> this.reserved--));
-}
-}
+    /**
+     * Keep the connection of a batch free until the next one has been collected. A poll
+     * would otherwise take it for a whole round trip.
+     */
+    private void reserveForNextBatch() {
+        long delay = batchDelay().toNanos();
+        if (delay > 0) {
+            update(() -> this.reserved++);
+            CompletableFuture.delayedExecutor(2 * delay, TimeUnit.NANOSECONDS, THREADS::start)
+                .execute(() -> update(() -> this.reserved--));
+        }
+    }
 
-/** Return the permits that limit polls to a quarter of the connections. */
+    /** Return the permits that limit polls to a quarter of the connections. */
     Semaphore polls() {
         return this.polls;
     }
@@ -494,9 +499,9 @@ CompletableFuture.delayedExecutor(2 * delay, TimeUnit.NANOSECONDS, THREADS::star
 
         private final boolean background;
 
-Borrowed(Pooled pooled, boolean background) {
-this.pooled = pooled;
-this.background = background;
+        Borrowed(Pooled pooled, boolean background) {
+            this.pooled = pooled;
+            this.background = background;
         }
 
         @Override
@@ -520,9 +525,9 @@ this.background = background;
             boolean reusable = false;
             try {
                 reusable = !this.pooled.connection().isClosed();
-if (reusable && !this.background) {
-reserveForNextBatch();
-}
+                if (reusable && !this.background) {
+                    reserveForNextBatch();
+                }
             }
             finally {
                 this.pooled.tracked().markUsed();

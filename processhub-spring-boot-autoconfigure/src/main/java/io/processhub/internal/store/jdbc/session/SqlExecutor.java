@@ -295,11 +295,11 @@ public final class SqlExecutor {
     }
 
     /** Return how long to collect commands for a batch. */
-public Duration batchDelay() {
-return (this.database instanceof HubConnectionPool pool) ? pool.batchDelay() : Duration.ZERO;
-}
+    public Duration batchDelay() {
+        return (this.database instanceof HubConnectionPool pool) ? pool.batchDelay() : Duration.ZERO;
+    }
 
-/** A row stays locked for as long as another writer's commit takes. */
+    /** A row stays locked for as long as another writer's commit takes. */
     private long conflictTimeout() {
         return Math.clamp(3 * this.commitTime, this.limit.toNanos() / 10, this.limit.toNanos() / 2);
     }
@@ -376,7 +376,7 @@ return (this.database instanceof HubConnectionPool pool) ? pool.batchDelay() : D
 
         private final DataSource source;
 
-private final boolean timedByStep;
+        private final boolean timedByStep;
 
         private final Duration commitGrace;
 
@@ -391,7 +391,7 @@ private final boolean timedByStep;
          * avoid an unknown outcome
          */
         Operation(DataSource source, boolean timedByStep, Duration commitGrace) {
-this.source = source;
+            this.source = source;
             this.timedByStep = timedByStep;
             this.commitGrace = commitGrace;
         }
