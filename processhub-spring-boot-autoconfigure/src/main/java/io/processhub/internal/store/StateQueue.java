@@ -178,12 +178,18 @@ public final class StateQueue<C extends StateQueue.Command, R> {
 
         private void sendNext() {
             Duration delay = StateQueue.this.batchDelay.get();
-            if (delay.isZero()) {
+            if (delay.isZero() || hasFullBatch()) {
                 sendWaiting();
             }
             else {
-                CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                    .execute(this::sendWaiting);
+                Threads.virtual("processhub-store").startAfter(delay, this::sendWaiting);
+            }
+        }
+
+        private boolean hasFullBatch() {
+            synchronized (this.waiting) {
+                return this.waiting.size() >= MAX_COMMANDS.get()
+                        || this.waiting.stream().mapToLong((call) -> call.command().size()).sum() >= MAX_BATCH_BYTES;
             }
         }
 

@@ -57,6 +57,32 @@ class StateQueueTest {
         assertThat(this.batches).hasSize(2 + 16);
     }
 
+    @Test
+    void aFullBatchIsNotDelayed() {
+        StateQueue<StateCommand, StoredState> delayed = new StateQueue<>(Duration.ofMinutes(1),
+                () -> Duration.ofHours(1), (_) -> CompletableFuture.completedFuture(Map.of()));
+
+        assertThat(delayed.send(save("a", 300_000))).isCompleted();
+    }
+
+    @Test
+    void aDelayedBatchHasTheContextClassLoaderOfItsSender() {
+        ClassLoader application = new ClassLoader() {
+        };
+        CompletableFuture<ClassLoader> used = new CompletableFuture<>();
+        StateQueue<StateCommand, StoredState> delayed = new StateQueue<>(Duration.ofMinutes(1),
+                () -> Duration.ofMillis(1), (_) -> {
+                    used.complete(Thread.currentThread().getContextClassLoader());
+                    return CompletableFuture.completedFuture(Map.of());
+                });
+        Thread sender = new Thread(() -> delayed.send(save("a")).join());
+        sender.setContextClassLoader(application);
+
+        sender.start();
+
+        assertThat(used.join()).isSameAs(application);
+    }
+
     private void respond(int batch) {
         Map<ChildKey, StoredState> states = new HashMap<>();
         this.batches.get(batch).forEach((command) -> states.put(command.key(), command.apply(null)));

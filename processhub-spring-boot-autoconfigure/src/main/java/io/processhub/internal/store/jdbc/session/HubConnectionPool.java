@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -423,11 +422,10 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
      * would otherwise take it for a whole round trip.
      */
     private void reserveForNextBatch() {
-        long delay = batchDelay().toNanos();
-        if (delay > 0) {
+        Duration delay = batchDelay();
+        if (delay.isPositive()) {
             update(() -> this.reserved++);
-            CompletableFuture.delayedExecutor(2 * delay, TimeUnit.NANOSECONDS, THREADS::start)
-                .execute(() -> update(() -> this.reserved--));
+            THREADS.startAfter(delay.multipliedBy(2), () -> update(() -> this.reserved--));
         }
     }
 
