@@ -105,8 +105,12 @@ public final class StateQueue<C extends StateQueue.Command, R> {
             Function<List<C>, Map<ChildKey, R>> store) {
         Executor threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(),
                 Threads.virtual("processhub-store"));
-        return new StateQueue<>(Duration.ofSeconds(1), batchDelay,
-                (batch) -> CompletableFuture.supplyAsync(() -> store.apply(batch), threads));
+        // After a timeout, the JDK's timer sends the next batch, and lacks this loader.
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        return new StateQueue<>(Duration.ofSeconds(1), batchDelay, (batch) -> CompletableFuture.supplyAsync(() -> {
+            Thread.currentThread().setContextClassLoader(loader);
+            return store.apply(batch);
+        }, threads));
     }
 
     /** A request that can share a batch with the requests for other keys. */

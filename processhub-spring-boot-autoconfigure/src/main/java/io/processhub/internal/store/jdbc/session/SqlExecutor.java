@@ -168,7 +168,7 @@ public final class SqlExecutor {
      * @throws IllegalStateException if the outcome of the commit is unknown
      */
     public <T> T inTransaction(Work<T> work) {
-        return execute(transactionOf(work), new Operation(this.source, true, commitGrace()));
+        return execute(transactionOf(work), new Operation(true, commitGrace()));
     }
 
     /**
@@ -177,7 +177,7 @@ public final class SqlExecutor {
      * @see #inTransaction
      */
     public <T> T inTimelyTransaction(Work<T> work) {
-        return execute(transactionOf(work), new Operation(this.source, false, commitGrace()));
+        return execute(transactionOf(work), new Operation(false, commitGrace()));
     }
 
     private static <T> Work<T> transactionOf(Work<T> work) {
@@ -199,7 +199,7 @@ public final class SqlExecutor {
      * @throws IllegalStateException if it failed and may have changed something
      */
     public <T> T execute(Work<T> work) {
-        return execute(work, new Operation(this.source, true, Duration.ZERO));
+        return execute(work, new Operation(true, Duration.ZERO));
     }
 
     /**
@@ -211,7 +211,7 @@ public final class SqlExecutor {
         if (!(this.database instanceof HubConnectionPool pool)) {
             return execute(work);
         }
-        Operation operation = new Operation(pool.forBackground(), true, Duration.ZERO);
+        Operation operation = new Operation(true, Duration.ZERO);
         return await(operation, () -> {
             pool.polls().acquire();
             try {
@@ -294,11 +294,6 @@ public final class SqlExecutor {
         return Time.since(this.lastResponse.get()).compareTo(this.limit.dividedBy(2)) <= 0;
     }
 
-    /** Return how long to collect commands for a batch. */
-    public Duration batchDelay() {
-        return (this.database instanceof HubConnectionPool pool) ? pool.batchDelay() : Duration.ZERO;
-    }
-
     /** A row stays locked for as long as another writer's commit takes. */
     private long conflictTimeout() {
         return Math.clamp(3 * this.commitTime, this.limit.toNanos() / 10, this.limit.toNanos() / 2);
@@ -342,10 +337,10 @@ public final class SqlExecutor {
         this.outage = new Outage(reason, Time.after(duration));
     }
 
-    private Connection connect(DataSource source) throws SQLException {
+    private Connection connect() throws SQLException {
         try {
             // Leave time for the work, or for reporting the cause.
-            return ServerSessions.connect(source, this.limit.dividedBy(2), CONNECT_PAUSE,
+            return ServerSessions.connect(this.source, this.limit.dividedBy(2), CONNECT_PAUSE,
                     (ex) -> SqlFailure.SUSPENDED.matches(ex) && !Thread.currentThread().isInterrupted(),
                     (connection) -> connection);
         }
@@ -374,8 +369,6 @@ public final class SqlExecutor {
         /** The number of commits that were sent and not rejected. */
         private final AtomicInteger commits = new AtomicInteger();
 
-        private final DataSource source;
-
         private final boolean timedByStep;
 
         private final Duration commitGrace;
@@ -390,8 +383,7 @@ public final class SqlExecutor {
          * @param commitGrace how much longer to wait for a commit that has been sent, to
          * avoid an unknown outcome
          */
-        Operation(DataSource source, boolean timedByStep, Duration commitGrace) {
-            this.source = source;
+        Operation(boolean timedByStep, Duration commitGrace) {
             this.timedByStep = timedByStep;
             this.commitGrace = commitGrace;
         }
@@ -427,7 +419,7 @@ public final class SqlExecutor {
         }
 
         private <T> T run(Work<T> work) throws SQLException {
-            Connection borrowed = connect(this.source);
+            Connection borrowed = connect();
             try {
                 attach(borrowed);
                 beginStep();
