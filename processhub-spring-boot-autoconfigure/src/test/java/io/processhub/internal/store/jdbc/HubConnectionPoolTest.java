@@ -53,7 +53,7 @@ class HubConnectionPoolTest {
      * Retried, because this thread may be paused for longer than the reservation lasts.
      */
     @Test
-    void onASlowDatabaseAPollDoesNotTakeTheConnectionBetweenTwoBatches() {
+    void onASlowDatabaseTheMessagePollDoesNotTakeTheConnectionBetweenTwoBatches() {
         DataSource driver = new DriverManagerDataSource(H2Databases.url());
         PrimaryServer primary = new PrimaryServer();
         ReflectionTestUtils.setField(ReflectionTestUtils.getField(primary, "watcher"), "latency",
@@ -67,7 +67,8 @@ class HubConnectionPoolTest {
                 List<String> served = new CopyOnWriteArrayList<>();
                 Thread poll;
                 try (Connection _ = pool.getConnection()) {
-                    poll = Thread.startVirtualThread(() -> executor.poll((_) -> served.add("poll")));
+                    poll = Thread.startVirtualThread(() -> SqlExecutor.forBackground(pool, TestApplications.LONG)
+                        .execute((_) -> served.add("poll")));
                     await().until(() -> !waiting.isEmpty());
                 }
                 executor.execute((_) -> served.add("batch"));

@@ -418,8 +418,8 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     }
 
     /**
-     * Keep the connection of a batch free until the next one has been collected. A poll
-     * would otherwise take it for a whole round trip.
+     * Keep the connection of a batch free until the next one has been collected. The poll
+     * for messages would otherwise take it for a whole round trip.
      */
     private void reserveForNextBatch() {
         Duration delay = batchDelay();

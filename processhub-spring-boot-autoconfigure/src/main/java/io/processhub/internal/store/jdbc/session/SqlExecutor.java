@@ -294,6 +294,11 @@ public final class SqlExecutor {
         return Time.since(this.lastResponse.get()).compareTo(this.limit.dividedBy(2)) <= 0;
     }
 
+    /** Return how long to collect commands for a batch. */
+    public Duration batchDelay() {
+        return (this.database instanceof HubConnectionPool pool) ? pool.batchDelay() : Duration.ZERO;
+    }
+
     /** A row stays locked for as long as another writer's commit takes. */
     private long conflictTimeout() {
         return Math.clamp(3 * this.commitTime, this.limit.toNanos() / 10, this.limit.toNanos() / 2);
