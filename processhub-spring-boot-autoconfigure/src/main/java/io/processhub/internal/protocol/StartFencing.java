@@ -45,7 +45,8 @@ public final class StartFencing {
             return after;
         }
         if (stored.startId() != after.startId()) {
-            boolean newStart = stored.isRemoved() && (before == null || before.startId() != after.startId());
+            boolean newStart = stored.isRemoved() && (before == null || before.startId() != after.startId())
+                    && (after.isRemoved() || isClaimedAfter(after, stored));
 
             return (after.epoch() > stored.epoch() && (newStart || stored.isRemoved() && lacks(stored, before))) ? after
                     : after.isRemoved() && stored.isRemoved() ? stored : null;
@@ -53,6 +54,14 @@ public final class StartFencing {
         ChildRecord latest = after.withLaterSpecOf(stored);
         return (stored.isRemoved() && !after.isRemoved()) ? null
                 : copy(latest, Math.max(stored.epoch(), after.epoch()), Math.max(stored.version(), after.version()));
+    }
+
+    /**
+     * The record's own epoch would not show this, because restoring an outdated copy
+     * raises it.
+     */
+    private static boolean isClaimedAfter(ChildRecord row, ChildRecord stopped) {
+        return row.claims().stream().anyMatch((claim) -> claim.epoch() > stopped.epoch());
     }
 
     /**
