@@ -60,6 +60,8 @@ public final class MemberNode {
 
     private static final Duration MERGE_CHECK_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final int CONNECT_ATTEMPTS = 8;
+
     private final Node node;
 
     MemberNode(Node node) {
@@ -252,9 +254,7 @@ public final class MemberNode {
         if (!(this.node.getJoiner() instanceof MemberLauncher.Merger merger) || !mayBeginMerge()) {
             return;
         }
-        ServerConnectionManager connections = this.node.getServer().getConnectionManager(EndpointQualifier.MEMBER);
-        connections.getOrConnect(target, true);
-        if (!Polling.await(() -> connections.get(target) != null, MERGE_CHECK_TIMEOUT)) {
+        if (!awaitConnection(target)) {
             return;
         }
         SplitBrainJoinMessage request = this.node.createSplitBrainJoinMessage();
@@ -283,6 +283,21 @@ public final class MemberNode {
         catch (ExecutionException | TimeoutException ex) {
             this.node.getLogger(MemberNode.class).fine("Failed to check the cluster at " + target, ex);
         }
+    }
+
+    /**
+     * Hazelcast makes one attempt at a time, and one that began during the partition can
+     * still fail.
+     */
+    private boolean awaitConnection(Address target) throws InterruptedException {
+        ServerConnectionManager connections = this.node.getServer().getConnectionManager(EndpointQualifier.MEMBER);
+        for (int i = 0; i < CONNECT_ATTEMPTS && mayBeginMerge(); i++) {
+            connections.getOrConnect(target, true);
+            if (Polling.await(() -> connections.get(target) != null, MERGE_CHECK_TIMEOUT.dividedBy(CONNECT_ATTEMPTS))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Hazelcast freezes a cluster that is about to merge. */

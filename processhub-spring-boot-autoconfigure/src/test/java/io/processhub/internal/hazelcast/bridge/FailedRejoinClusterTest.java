@@ -1,8 +1,14 @@
 package io.processhub.internal.hazelcast.bridge;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
+import com.hazelcast.cluster.Address;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.ServiceConfig;
@@ -98,6 +104,30 @@ class FailedRejoinClusterTest {
         await().untilAsserted(() -> assertThat(hub.self()).isNotEqualTo(formerId));
         assertThat(cluster.isMerging()).isFalse();
         assertThat(hub.ends).isEmpty();
+    }
+
+    /** Repeated, because a busy machine may need the whole timeout for one attempt. */
+    @Test
+    void mergeCheckRetriesAFailedConnection() throws IOException {
+        MemberNode node = MemberNode.of(this.members.start());
+        try (ServerSocket target = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            AtomicInteger attempts = new AtomicInteger();
+            Thread.startVirtualThread(() -> {
+                while (true) {
+                    try (Socket _ = target.accept()) {
+                        attempts.incrementAndGet();
+                    }
+                    catch (IOException ex) {
+                        return;
+                    }
+                }
+            });
+            await().untilAsserted(() -> {
+                attempts.set(0);
+                node.tryMerge(new Address(target.getInetAddress(), target.getLocalPort()), (_) -> true);
+                assertThat(attempts).hasValueBetween(3, 8);
+            });
+        }
     }
 
     /** Hazelcast calls the listeners in random order, until one throws. */
