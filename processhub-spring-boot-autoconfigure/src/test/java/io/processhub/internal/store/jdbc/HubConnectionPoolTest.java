@@ -18,7 +18,10 @@ import io.processhub.internal.time.Time;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -55,9 +58,7 @@ class HubConnectionPoolTest {
     @Test
     void onASlowDatabaseTheMessagePollDoesNotTakeTheConnectionBetweenTwoBatches() {
         DataSource driver = new DriverManagerDataSource(H2Databases.url());
-        PrimaryServer primary = new PrimaryServer();
-        ReflectionTestUtils.setField(ReflectionTestUtils.getField(primary, "watcher"), "latency",
-                Duration.ofSeconds(20));
+        PrimaryServer primary = slowServer();
         try (HubConnectionPool pool = new HubConnectionPool(driver, primary, () -> driver,
                 new HubConnectionPool.Settings(1, TestApplications.LONG, Duration.ofHours(1)))) {
             List<?> waiting = (List<?>) ReflectionTestUtils.getField(pool, "waiting");
@@ -76,6 +77,30 @@ class HubConnectionPoolTest {
                 assertThat(served).containsExactly("batch", "poll");
             });
         }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aLongWaitOnASlowDatabaseIsLoggedWithItsRemedy(CapturedOutput output) throws SQLException {
+        DataSource driver = new DriverManagerDataSource(H2Databases.url());
+        try (HubConnectionPool pool = new HubConnectionPool(driver, slowServer(), () -> driver,
+                new HubConnectionPool.Settings(1, TestApplications.LONG, Duration.ofHours(1)))) {
+            List<?> waiting = (List<?>) ReflectionTestUtils.getField(pool, "waiting");
+            try (Connection _ = pool.getConnection()) {
+                Thread.startVirtualThread(pool::awaitFirstConnection);
+                await().until(() -> !waiting.isEmpty());
+                Time.advance(Duration.ofSeconds(10));
+            }
+            await().untilAsserted(() -> assertThat(output).contains("The database takes 20000 ms to respond",
+                    "processhub.durability.connections: 1"));
+        }
+    }
+
+    private static PrimaryServer slowServer() {
+        PrimaryServer primary = new PrimaryServer();
+        ReflectionTestUtils.setField(ReflectionTestUtils.getField(primary, "watcher"), "latency",
+                Duration.ofSeconds(20));
+        return primary;
     }
 
     @Test

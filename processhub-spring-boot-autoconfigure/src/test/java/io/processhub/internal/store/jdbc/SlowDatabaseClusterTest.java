@@ -3,6 +3,7 @@ package io.processhub.internal.store.jdbc;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -11,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.processhub.AlarmListener;
 import io.processhub.CallOptions;
@@ -105,6 +107,27 @@ class SlowDatabaseClusterTest {
             .hasSizeLessThanOrEqualTo(members);
         assertThat(this.endpoint.connections() - opened).as("new sessions")
             .isLessThanOrEqualTo(members * (5 + (int) Duration.between(begin, Instant.now()).toSeconds() / 10));
+    }
+
+    @Tag("long")
+    @Test
+    void firstCallsSucceedBesideMessagesAndAlarmsWithTwelveConnections() throws InterruptedException {
+        ProcessHubTemplate hub = this.cluster.startAll(1, Application.class, "processhub.durability.connections=12")
+            .getFirst();
+        call(List.of(hub), 1);
+        await().until(() -> runs.get() > 1);
+        this.endpoint.delayResponses(Duration.ofSeconds(2));
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
+        for (int i = 0; i < 45; i++) {
+            String id = String.valueOf(i);
+            Stream.<Runnable>of(() -> hub.entity(TaskApi.class, "new" + id).increment(),
+                    () -> hub.entity(TaskApi.class, "alarm" + id).remind(), () -> hub.send(message("receiver" + id)))
+                .forEach((work) -> calls.add(CompletableFuture.runAsync(work, Thread::startVirtualThread)));
+            Thread.sleep(1000);
+        }
+        await().until(() -> calls.stream().allMatch(CompletableFuture::isDone));
+        assertThat(calls.stream().filter(CompletableFuture::isCompletedExceptionally).count()).as("failed calls")
+            .isZero();
     }
 
     /** In the second case, a login takes longer than its timeout. */

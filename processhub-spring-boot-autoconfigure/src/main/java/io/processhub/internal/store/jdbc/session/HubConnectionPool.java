@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,8 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     private static final Duration SLOW = Duration.ofMillis(250);
 
     private static final Duration MAX_BATCH_DELAY = Duration.ofMillis(125);
+
+    private static final Duration LONG_WAIT = Duration.ofSeconds(1);
 
     private final DataSource driver;
 
@@ -99,6 +102,8 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     private final AtomicLong lastResponse = new AtomicLong(Time.nanos());
 
     private final Semaphore polls;
+
+    private final LogThrottle throttle = new LogThrottle(log);
 
     private volatile boolean closed;
 
@@ -177,6 +182,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     private Connection borrow(boolean background) throws SQLException {
         Request request = new Request();
+        long begin = Time.nanos();
         try {
             Object current = this.target.call();
             update(() -> {
@@ -186,8 +192,12 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             if (!this.closed) {
                 this.primary.watch(this.driver);
             }
+            Pooled pooled = request.result.get();
+            if (!background) {
+                logIfTooSmall(Time.since(begin));
+            }
             return (Connection) Proxy.newProxyInstance(HubConnectionPool.class.getClassLoader(),
-                    new Class<?>[] { Connection.class }, new Borrowed(request.result.get(), background));
+                    new Class<?>[] { Connection.class }, new Borrowed(pooled, background));
         }
         catch (InterruptedException ex) {
             update(() -> {
@@ -202,6 +212,21 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             Throwable cause = (ex instanceof ExecutionException) ? ex.getCause() : ex;
             throw (cause instanceof SQLException failure) ? failure : new SQLException(cause);
         }
+    }
+
+    private void logIfTooSmall(Duration waited) {
+        Duration latency = latency();
+        if (waited.compareTo(LONG_WAIT) >= 0 && latency.compareTo(SLOW) >= 0 && isExhausted()) {
+            this.throttle
+                .info(this,
+                        "The database takes {} ms to respond, and a statement waited {} ms for a connection from {}."
+                                + " Raise that property if calls time out.",
+                        latency.toMillis(), waited.toMillis(), this);
+        }
+    }
+
+    private synchronized boolean isExhausted() {
+        return this.idle.isEmpty() && this.total - this.preparing >= this.settings.size();
     }
 
     private void enqueue(Request request, boolean background) {
