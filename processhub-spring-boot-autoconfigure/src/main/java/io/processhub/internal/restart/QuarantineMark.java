@@ -31,7 +31,9 @@ public enum QuarantineMark {
     /** The child is not started, because the cluster would not survive another crash. */
     DEFERRED("Quarantined until another member joins: ",
             "this child ran on two members that were lost in quick succession, most recently %s, "
-                    + "and the cluster cannot afford to lose another. Restart the child to release it now."),
+                    + "and the cluster cannot afford to lose another. After a join, it starts automatically, "
+                    + "but first waits up to processhub.restart.crash-window after each start of another suspect. "
+                    + "Restart the child to release it now."),
 
     /**
      * The child is quarantined, because its member was lost while it was
