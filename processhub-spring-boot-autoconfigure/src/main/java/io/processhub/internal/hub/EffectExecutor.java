@@ -143,8 +143,7 @@ final class EffectExecutor {
                 log.warn("Hub {}: Member {} was lost: it crashed, was paused or is unreachable", this.hubId,
                         left.member().id());
             case ProcessHubEvent.ChildParked parked ->
-                log.warn("Hub {}: Child {} is parked and will not restart automatically: {}", this.hubId, parked.key(),
-                        parked.error());
+                log.warn("Hub {}: Child {} is parked and not running: {}", this.hubId, parked.key(), parked.error());
             case ProcessHubEvent.QuorumLost _ when this.threads.isDrained() ->
                 log.debug("Hub {}: The drained member no longer has a quorum.", this.hubId);
             case ProcessHubEvent.QuorumLost lost -> log.warn(
