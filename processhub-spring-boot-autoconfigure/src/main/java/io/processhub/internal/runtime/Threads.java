@@ -1,12 +1,9 @@
 package io.processhub.internal.runtime;
 
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -53,13 +50,6 @@ public final class Threads implements ThreadFactory {
         Thread thread = newThread(task);
         thread.start();
         return thread;
-    }
-
-    /** Run a task on a new thread after a delay. */
-    public void startAfter(Duration delay, Runnable task) {
-        // Created now, because the JDK's timer lacks the application's class loader.
-        Thread thread = newThread(task);
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run).execute(thread::start);
     }
 
     /**

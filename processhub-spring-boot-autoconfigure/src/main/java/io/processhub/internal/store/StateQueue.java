@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
@@ -186,7 +187,7 @@ public final class StateQueue<C extends StateQueue.Command, R> {
                 sendWaiting();
             }
             else {
-                Threads.virtual("processhub-store").startAfter(delay, this::sendWaiting);
+                Scheduler.SHARED.delaying(delay, Threads.virtual("processhub-store")).execute(this::sendWaiting);
             }
         }
 

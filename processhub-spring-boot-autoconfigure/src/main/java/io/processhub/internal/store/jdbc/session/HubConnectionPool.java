@@ -28,6 +28,7 @@ import javax.sql.DataSource;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -450,7 +451,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         Duration delay = batchDelay();
         if (delay.isPositive()) {
             update(() -> this.reserved++);
-            THREADS.startAfter(delay.multipliedBy(2), () -> update(() -> this.reserved--));
+            Scheduler.SHARED.delaying(delay.multipliedBy(2), THREADS).execute(() -> update(() -> this.reserved--));
         }
     }
 
