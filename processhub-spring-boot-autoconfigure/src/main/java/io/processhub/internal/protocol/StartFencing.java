@@ -46,7 +46,7 @@ public final class StartFencing {
         }
         if (stored.startId() != after.startId()) {
             boolean newStart = stored.isRemoved() && (before == null || before.startId() != after.startId())
-                    && (after.isRemoved() || isClaimedAfter(after, stored));
+                    && (after.isRemoved() || follows(after, before, stored));
 
             return (after.epoch() > stored.epoch() && (newStart || stored.isRemoved() && lacks(stored, before))) ? after
                     : after.isRemoved() && stored.isRemoved() ? stored : null;
@@ -57,11 +57,13 @@ public final class StartFencing {
     }
 
     /**
-     * The record's own epoch would not show this, because restoring an outdated copy
-     * raises it.
+     * Return whether a start is later than a stopped one. Restoring an outdated copy
+     * raises the record's epoch, so only its claims count, unless the writer has compared
+     * it with the stopped start.
      */
-    private static boolean isClaimedAfter(ChildRecord row, ChildRecord stopped) {
-        return row.claims().stream().anyMatch((claim) -> claim.epoch() > stopped.epoch());
+    private static boolean follows(ChildRecord row, @Nullable ChildRecord before, ChildRecord stopped) {
+        return before != null && before.startId() == stopped.startId()
+                || row.claims().stream().anyMatch((claim) -> claim.epoch() > stopped.epoch());
     }
 
     /**

@@ -42,6 +42,16 @@ class StartFencingTest {
         assertThat(StartFencing.merge(STOPPED, lost, lost)).isEqualTo(lost);
     }
 
+    @Test
+    void aStartWithoutAClaimIsRestoredOverAKnownStopOnlyIfItIsLater() {
+        ChildRecord later = new RegistryCommand.Restore(new ChildRecord(SPEC, 30_000, 2, List.of(), 3, 0), 40_000)
+            .apply(STOPPED);
+        assertThat(StartFencing.merge(STOPPED, STOPPED, later)).isEqualTo(later).isNotEqualTo(STOPPED);
+        assertThat(
+                new RegistryCommand.Restore(new ChildRecord(SPEC, 10_000, 2, List.of(), 1, 0), 40_000).apply(STOPPED))
+            .isEqualTo(STOPPED);
+    }
+
     private static ChildRecord start(long startId, long epoch) {
         return new RegistryCommand.Create(SPEC, startId, new MemberId("m"), Role.ACTIVE, epoch, false).apply(null);
     }
