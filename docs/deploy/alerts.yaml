@@ -61,7 +61,7 @@ groups:
         expr: sum by (job, hub, type) (processhub_children{state="failed"}) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} children of type {{ $labels.type }} are parked after repeated failures."
+          summary: "{{ $value }} children of type {{ $labels.type }} are parked after repeated failures, or quarantined."
           description: >-
             Fix the cause, and restart the children. See docs/production/operations.md#a-parked-child
       - alert: ProcessHubChildStuck

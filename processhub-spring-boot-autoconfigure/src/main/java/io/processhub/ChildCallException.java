@@ -28,8 +28,8 @@ public class ChildCallException extends ProcessHubException {
 
         /**
          * The child is parked: it failed too often and stays down until it is restarted
-         * manually or moves to another member. A paused child also has this reason; see
-         * {@link ChildPausedException}.
+         * manually or moves to another member. A quarantined child also has this reason,
+         * and so does a paused one; see {@link ChildPausedException}.
          */
         PARKED,
 

@@ -33,14 +33,15 @@ public record Claim(MemberId member, long epoch, Role role, State state, int inc
         RUNNING,
 
         /**
-         * The replica is waiting for its next start, because it failed or because its
-         * member may not run children at the moment.
+         * The replica is waiting for its next start, because it failed, because it may
+         * have crashed a member, or because its member may not run children now.
          */
         RESTARTING,
 
         /**
          * The replica is parked: it failed too often and stays down until it is restarted
-         * manually or moves to another member.
+         * manually or moves to another member. A replica that is quarantined, because it
+         * may have crashed a member, also has this state.
          */
         FAILED,
 

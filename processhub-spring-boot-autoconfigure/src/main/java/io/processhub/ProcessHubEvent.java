@@ -247,11 +247,12 @@ public sealed interface ProcessHubEvent {
     }
 
     /**
-     * A child on this member has been parked because it failed too often.
+     * A child on this member has been parked because it failed too often, or quarantined
+     * because it may have crashed a member.
      *
      * @param key the child ID
      * @param epoch the epoch of the child's claim
-     * @param error the text of the last failure
+     * @param error the text of the last failure, or the reason for the quarantine
      */
     record ChildParked(ChildKey key, long epoch, String error) implements ProcessHubEvent {
     }

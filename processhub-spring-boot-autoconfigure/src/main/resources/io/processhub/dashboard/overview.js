@@ -8,7 +8,7 @@ import { STATES, card, childLink, children, color, count, duration, facts, headi
 /** The overview of a hub. It needs no data besides the summary. */
 
 const TROUBLES = [
-  ["FAILED", "bad", "parked", "Parked children are not restarted automatically."],
+  ["FAILED", "bad", "parked", "Parked children have failed too often or are quarantined."],
   ["STUCK", "bad", "stuck", "Stuck children were asked to stop, but are still running."],
   ["RESTARTING", "warn", "waiting to restart"],
   ["PENDING", "warn", "pending", "No member holds these children. A child's page explains why."],

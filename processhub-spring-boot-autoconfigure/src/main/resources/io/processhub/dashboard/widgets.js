@@ -12,7 +12,7 @@ export const STATES = {
   PAUSED: ["Paused", "info", "Paused, with its state kept"],
   RESTARTING: ["Restarting", "warn", "Waiting to be restarted"],
   PENDING: ["Pending", "warn", "No member holds it"],
-  FAILED: ["Parked", "bad", "Failed too often, and is not restarted automatically"],
+  FAILED: ["Parked", "bad", "Failed too often, or is quarantined because it may have crashed a member"],
   STUCK: ["Stuck", "bad", "Was asked to stop, but is still running"],
 };
 

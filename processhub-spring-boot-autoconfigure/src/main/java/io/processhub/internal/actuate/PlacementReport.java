@@ -11,6 +11,7 @@ import io.processhub.MemberId;
 import io.processhub.Placement;
 import io.processhub.Role;
 import io.processhub.Succession;
+import io.processhub.internal.restart.QuarantineMark;
 import org.jspecify.annotations.Nullable;
 
 /** Explains a child's current placement and what happens to it next. */
@@ -121,7 +122,11 @@ final class PlacementReport {
                         + " and returns when members join or leave, or after a rebalance");
     }
 
-    private static String explainState(Claim claim) {
+    static String explainState(Claim claim) {
+        if (QuarantineMark.of(claim.error()) != null && claim.state() != Claim.State.STUCK) {
+            // The mark states the cause and the remedy in complete sentences.
+            return ". " + claim.error();
+        }
         String error = (claim.error() != null) ? ": " + claim.error() : "";
         return switch (claim.state()) {
             case RUNNING -> ".";
