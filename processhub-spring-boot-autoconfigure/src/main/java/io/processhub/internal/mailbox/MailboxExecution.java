@@ -28,6 +28,8 @@ abstract sealed class MailboxExecution extends Execution permits CallExecution, 
 
     private @Nullable UnitOfWork unit;
 
+    private ExecutionMonitor.@Nullable Watch watch;
+
     /** The exception with which the work has failed. */
     @Nullable Throwable failure;
 
@@ -71,6 +73,9 @@ abstract sealed class MailboxExecution extends Execution permits CallExecution, 
                 }
                 NestedCoroutines.enter(this.callee.bean());
                 onExit(NestedCoroutines::exit);
+                ExecutionMonitor.Watch watched = Objects.requireNonNull(this.watch);
+                watched.setOutsideMethod(false);
+                onExit(() -> watched.setOutsideMethod(true));
                 invoke();
             }
         }
@@ -129,9 +134,11 @@ abstract sealed class MailboxExecution extends Execution permits CallExecution, 
 
     @Override
     protected final ExecutionMonitor.Watch watch() {
-        return owner().monitor()
+        this.watch = owner().monitor()
             .watch(owner().key(), operation(), timeout(), this.callee.owner()::restart,
                     this.piece.handle()::takeProgress);
+        this.watch.setOutsideMethod(true);
+        return this.watch;
     }
 
     @Override

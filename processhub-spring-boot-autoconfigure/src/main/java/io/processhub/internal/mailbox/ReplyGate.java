@@ -13,6 +13,7 @@ import io.processhub.internal.json.CanonicalArguments;
 import io.processhub.internal.json.ListOrder;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CallMessage;
+import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateJournal;
@@ -154,8 +155,10 @@ public final class ReplyGate {
 
     private static @Nullable Trigger admit(StateBinding current, MessageAttempt attempt) {
         String obstacle = current.messageObstacle(attempt.outbox());
-        if (obstacle == null && current.awaitEarlierCommits() && attempt.pending().getAsBoolean()) {
-            return new Trigger.Delivery(attempt.message());
+        try (StoreWait _ = StoreWait.begin()) {
+            if (obstacle == null && current.awaitEarlierCommits() && attempt.pending().getAsBoolean()) {
+                return new Trigger.Delivery(attempt.message());
+            }
         }
         attempt.summary().set((obstacle != null) ? new FailureSummary(obstacle, false) : null);
         attempt.end((obstacle != null) ? MessageAttempt.Verdict.UNSUPPORTED : MessageAttempt.Verdict.INTERRUPTED,

@@ -18,6 +18,7 @@ import io.processhub.internal.monitor.ExecutionSettings.OnBlocked;
 import io.processhub.internal.protocol.BlockedCode;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.CodeTimeout;
+import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.RunningClock;
 import org.jspecify.annotations.Nullable;
@@ -174,7 +175,9 @@ public final class ExecutionMonitor {
             if (!watch.reported) {
                 watch.reported = true;
                 warn(watch);
-                watch.intervene();
+                if (!watch.waitsForStore) {
+                    watch.intervene();
+                }
             }
         }
 
@@ -183,6 +186,15 @@ public final class ExecutionMonitor {
     private void warn(Watch watch) {
         BlockedCode code = watch.describe();
         String type = EntityKeys.isEntity(watch.key) ? EntityKeys.type(watch.key) : null;
+        if (watch.waitsForStore) {
+            if (this.failures.isFirst(watch.key, type, "waited for the hub's store", code.stack(), watch.operation)) {
+                log.warn("Child {} has been waiting for {} s for the hub's own read or write for {}. The method is "
+                        + "not running, so the hub keeps waiting. Check the response time and the connections of "
+                        + "the database, or the other members if they store the state.\n" + code.stack(), watch.key,
+                        code.seconds(), watch.operation);
+            }
+            return;
+        }
         // The stack also distinguishes the types of other children.
         if (!this.failures.isFirst(watch.key, type, "were blocked in " + code.operation(), code.stack(),
                 "the processhub endpoint shows the stacks")) {
@@ -383,6 +395,11 @@ public final class ExecutionMonitor {
 
         private boolean reported;
 
+        private volatile boolean outsideMethod;
+
+        /** Whether the last check found a {@link StoreWait} outside the method. */
+        private volatile boolean waitsForStore;
+
         private Watch(ChildKey key, String operation, @Nullable Runnable restart, Duration expected,
                 BooleanSupplier progressed) {
             this.blockedAfter = Math.max(ExecutionMonitor.this.settings.blockedAfter().toNanos(), expected.toNanos());
@@ -392,15 +409,26 @@ public final class ExecutionMonitor {
             this.progressed = progressed;
         }
 
+        /**
+         * Set whether a {@link StoreWait} is timed separately and never interrupted. One
+         * within the method is not, because a loop of writes would never be reported.
+         */
+        public void setOutsideMethod(boolean outsideMethod) {
+            this.outsideMethod = outsideMethod;
+        }
+
         private void recordProgress(long now) {
-            if (this.progressed.getAsBoolean()) {
+            boolean waits = this.outsideMethod && StoreWait.isWaiting(this.thread);
+            if (this.progressed.getAsBoolean() || waits != this.waitsForStore) {
+                this.waitsForStore = waits;
                 this.since = now;
                 this.reported = false;
             }
         }
 
         private BlockedCode describe() {
-            return new BlockedCode(this.key.value(), this.operation,
+            return new BlockedCode(this.key.value(),
+                    this.waitsForStore ? "the hub's own read or write for " + this.operation : this.operation,
                     Duration.ofNanos(ExecutionMonitor.this.clock.nanos() - this.since).toSeconds(),
                     Threads.stack(this.thread));
         }

@@ -16,6 +16,7 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.ScheduleKeys;
+import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.HubStores;
@@ -325,17 +326,19 @@ public final class ChildState {
             boolean inline = flush(true);
             keyCount = this.flushedKeys;
             long awaited = this.writer.required();
-            if (inline) {
-                this.writer.sendInline();
-            }
-            Optional.ofNullable(beforeWaiting).ifPresent(Runnable::run);
-            EntitySettings settings = this.checkpoints.entities();
-            Duration grace = (isInMap() && this.owner.needsLease()) ? settings.takeoverGrace() : Duration.ZERO;
             String problem;
-            do {
-                problem = this.writer.awaitConfirmation(awaited, settings.saveTimeout(), grace);
+            try (StoreWait _ = StoreWait.begin()) {
+                if (inline) {
+                    this.writer.sendInline();
+                }
+                Optional.ofNullable(beforeWaiting).ifPresent(Runnable::run);
+                EntitySettings settings = this.checkpoints.entities();
+                Duration grace = (isInMap() && this.owner.needsLease()) ? settings.takeoverGrace() : Duration.ZERO;
+                do {
+                    problem = this.writer.awaitConfirmation(awaited, settings.saveTimeout(), grace);
+                }
+                while (problem != null && this.writer.isWriting() && waitsLonger(settings));
             }
-            while (problem != null && this.writer.isWriting() && waitsLonger(settings));
             // Without the lease, another member may already have started the child
             // without this write.
             if (problem == null && !this.owner.holdsClaim()) {

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.processhub.ChildStateException;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.StateRow;
@@ -149,7 +150,7 @@ public final class KeyAdmission {
         // While calls write nothing, lookups are cheaper, because they share a query.
         this.filterAfter = written;
         String problem = "this instance has been replaced, or the database has been restored";
-        try {
+        try (StoreWait _ = StoreWait.begin()) {
             if (row.meets(this.state.expectedRow()).join()) {
                 return;
             }
@@ -163,7 +164,7 @@ public final class KeyAdmission {
     }
 
     private @Nullable Receipt await(KeyLookup lookup) {
-        try {
+        try (StoreWait _ = StoreWait.begin()) {
             return lookup.result().join();
         }
         catch (CompletionException ex) {

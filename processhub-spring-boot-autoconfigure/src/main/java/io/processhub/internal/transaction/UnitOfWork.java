@@ -17,6 +17,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.runtime.BackgroundScope;
+import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.state.Changes;
 import io.processhub.internal.state.ChildState;
@@ -551,7 +552,9 @@ public class UnitOfWork {
             stored.confirm(this::handOn);
         }
         else if (!changes.messages().isEmpty()) {
-            commitMessages(changes.messages());
+            try (StoreWait _ = StoreWait.begin()) {
+                commitMessages(changes.messages());
+            }
         }
         committed(changes);
     }

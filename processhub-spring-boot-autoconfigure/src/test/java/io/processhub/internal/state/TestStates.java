@@ -60,10 +60,15 @@ public final class TestStates {
                                 new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT)),
                         new RepeatedFailures(), () -> {
                         }));
+        return mailbox(binding, new ExecutionMonitor(ExecutionSettings.DEFAULT), active, returned, observer);
+    }
+
+    public static ChildMailbox mailbox(StateBinding binding, ExecutionMonitor monitor, BooleanSupplier active,
+            Consumer<List<IncomingCall>> returned,
+            Function<MailboxWork, ChildObserver.@Nullable EndCallback> observer) {
         ReplyGate gate = new ReplyGate(() -> binding, InstantSource.system(), false);
-        ExecutionMonitor monitor = new ExecutionMonitor(ExecutionSettings.DEFAULT);
         RunningWork running = new MemberWork(monitor, Duration.ofMinutes(10)).track("test");
-        return new ChildMailbox(new ChildIdentity(monitor, key), new MailboxOwner() {
+        return new ChildMailbox(new ChildIdentity(monitor, binding.child().key()), new MailboxOwner() {
 
             @Override
             public RunningWork work() {
