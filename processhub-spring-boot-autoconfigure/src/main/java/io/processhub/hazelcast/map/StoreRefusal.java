@@ -1,8 +1,12 @@
 package io.processhub.hazelcast.map;
 
 import java.io.Serial;
+import java.util.Arrays;
+import java.util.List;
 
 import com.hazelcast.spi.exception.SilentException;
+import io.processhub.ChildKey;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown if the durable store rejects an operation. Hazelcast passes it to the caller
@@ -13,8 +17,33 @@ public final class StoreRefusal extends RuntimeException implements SilentExcept
     @Serial
     private static final long serialVersionUID = 1L;
 
+    /**
+     * The IDs of the children that caused the rejection, in a type that every release's
+     * deserialization filter admits. Earlier releases do not send them.
+     */
+    private final String @Nullable [] children;
+
     public StoreRefusal(String message) {
+        this(message, List.of());
+    }
+
+    /**
+     * Create an exception for a rejection that particular children have caused.
+     * @param message the detail message
+     * @param children the IDs of these children
+     */
+    public StoreRefusal(String message, List<ChildKey> children) {
         super(message);
+        this.children = children.stream().map(ChildKey::value).toArray(String[]::new);
+    }
+
+    /**
+     * Return whether a child is known to have caused the rejection.
+     * @param key the child ID
+     * @return {@code false} if the cause is another child, the store itself, or unknown
+     */
+    public boolean isCausedBy(ChildKey key) {
+        return this.children != null && Arrays.asList(this.children).contains(key.value());
     }
 
 }

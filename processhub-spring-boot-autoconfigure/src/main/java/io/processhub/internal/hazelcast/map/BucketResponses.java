@@ -47,8 +47,11 @@ final class BucketResponses extends TimedResponse<List<@Nullable ChildRecord>> {
         }
     }
 
-    /** Accept the response for the commands at the given positions. */
-    void gather(List<Integer> positions, @Nullable RowList part, @Nullable Throwable failure) {
+    /**
+     * Accept the response for the commands at the given positions.
+     * @return the positions to send again, because they failed only with other commands
+     */
+    List<Integer> gather(List<Integer> positions, @Nullable RowList part, @Nullable Throwable failure) {
         StoreRefusal refusal = refusal(failure);
         if (part != null) {
             for (int i = 0; i < positions.size(); i++) {
@@ -57,16 +60,22 @@ final class BucketResponses extends TimedResponse<List<@Nullable ChildRecord>> {
         }
         else if (refusal != null) {
             String reason = String.valueOf(refusal.getMessage());
-            positions.forEach((position) -> this.rejections.put(position, reason));
+            List<Integer> causes = positions.stream().filter((at) -> refusal.isCausedBy(this.keys.get(at))).toList();
+            (causes.isEmpty() ? positions : causes).forEach((position) -> this.rejections.put(position, reason));
+            List<Integer> others = positions.stream().filter((at) -> !this.rejections.containsKey(at)).toList();
+            if (!others.isEmpty()) {
+                return others;
+            }
         }
         else {
             completeExceptionally(
                     (failure != null) ? failure : new IllegalStateException("The registry map returned no response"));
-            return;
+            return List.of();
         }
         if (this.missingParts.decrementAndGet() == 0) {
             completeWithAll();
         }
+        return List.of();
     }
 
     private static @Nullable StoreRefusal refusal(@Nullable Throwable failure) {

@@ -79,18 +79,28 @@ public final class HazelcastRegistryMap implements RegistryMap {
         }
         BucketResponses answer = new BucketResponses(commands.stream().map(RegistryCommand::key).toList(),
                 positions.size(), this.timeLimit, this.roundTrip);
+        send(commands, positions, answer);
+        return answer;
+    }
+
+    private void send(List<RegistryCommand> commands, Map<Integer, List<Integer>> positions, BucketResponses answer) {
         try {
             IMap<?, ?> map = this.hazelcast.getMap(this.name);
             RejectedWriteRetry refused = RejectedWriteRetry.of(this.hazelcast);
             positions.forEach((bucket, at) -> refused.tryAgain(answer,
                     () -> MapOperations.submit(map, bucket,
                             new RegistryEntryProcessor(at.stream().map(commands::get).toList())),
-                    (rows, failure) -> answer.gather(at, rows, failure)));
+                    (rows, failure) -> resend(commands, bucket, answer.gather(at, rows, failure), answer)));
         }
         catch (RuntimeException ex) {
             answer.completeExceptionally(ex);
         }
-        return answer;
+    }
+
+    private void resend(List<RegistryCommand> commands, int bucket, List<Integer> positions, BucketResponses answer) {
+        if (!positions.isEmpty() && !answer.isDone()) {
+            RejectedWriteRetry.SOON.execute(() -> send(commands, Map.of(bucket, positions), answer));
+        }
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.runtime.ChildTable;
+import io.processhub.internal.runtime.OutdatedRecordsException;
 import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.time.Time;
 import io.processhub.runtime.NotStoredException;
@@ -145,7 +146,8 @@ public final class RegistryMapStore implements MapStore<Integer, RegistryBucket>
             }
         }
         catch (NotStoredException ex) {
-            throw new StoreRefusal(String.valueOf(ex.getMessage()));
+            throw new StoreRefusal(String.valueOf(ex.getMessage()),
+                    (ex.getCause() instanceof OutdatedRecordsException outdated) ? outdated.keys() : List.of());
         }
     }
 

@@ -23,6 +23,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Json;
 import io.processhub.internal.protocol.StartFencing;
 import io.processhub.internal.runtime.ChildTable;
+import io.processhub.internal.runtime.OutdatedRecordsException;
 import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.dialect.Columns;
@@ -192,6 +193,7 @@ public final class JdbcChildTable implements ChildTable {
         changes.forEach((change) -> missing.put(change.key(), change));
         List<ChildKey> keys = List.copyOf(missing.keySet());
         List<List<Object>> replaced = new ArrayList<>();
+        List<ChildKey> outdated = new ArrayList<>();
         for (ChildRecord stored : session
             .query(new Sql("select * from " + session.dialect().byPrimaryKey(this.table)).add(where(changes))
                 .add(" for update nowait"), ChildColumns::read)) {
@@ -199,10 +201,17 @@ public final class JdbcChildTable implements ChildTable {
                 .requireNonNull(missing.remove(SchemaCheck.requireRequested(stored.key().value(), keys)));
             ChildRecord next = Objects.requireNonNull(change.rule()).apply(stored, change.row());
             if (next == null) {
-                throw new NotStoredException("the database of processhub.durability has a newer row of child '"
-                        + stored.key() + "', written by another side of a network partition");
+                outdated.add(stored.key());
             }
-            replaced.add(this.columns.values(change.bucket(), next));
+            else {
+                replaced.add(this.columns.values(change.bucket(), next));
+            }
+        }
+        if (!outdated.isEmpty()) {
+            OutdatedRecordsException cause = new OutdatedRecordsException(outdated);
+            NotStoredException rejection = new NotStoredException(String.valueOf(cause.getMessage()));
+            rejection.initCause(cause);
+            throw rejection;
         }
         Columns all = ChildColumns.of(this.table);
         if (!replaced.isEmpty()) {

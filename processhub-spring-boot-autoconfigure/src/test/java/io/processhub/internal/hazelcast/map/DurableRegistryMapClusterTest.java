@@ -284,6 +284,22 @@ class DurableRegistryMapClusterTest {
     }
 
     @Test
+    void outdatedRecordsDoNotFailOtherCommandsOfTheirBuckets() {
+        readRecords(200);
+        // Another side of a partition starts some of the children.
+        for (int i = 0; i < 30; i++) {
+            this.store.save(RegistryBucket.of(key(i)), List.of(create(i, 8192).apply(null)), List.of());
+        }
+
+        RejectedCommandsException refused = refusal(creates(200));
+
+        assertThat(refused.reasons())
+            .containsOnlyKeys(IntStream.range(0, 30).mapToObj(DurableRegistryMapClusterTest::key).toList());
+        assertThat(refused.records().subList(30, 200)).doesNotContainNull();
+        assertThat(readRecords(200)).isEqualTo(refused.records());
+    }
+
+    @Test
     void firstScanLoadsBucketsConcurrently() {
         CompletableFuture<Void> database = new CompletableFuture<>();
         this.store.responds = database;
