@@ -1,8 +1,10 @@
 package io.processhub.internal.store.jdbc;
 
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,6 +22,7 @@ import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -96,6 +99,25 @@ class HubConnectionPoolTest {
         }
     }
 
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aLongWaitIsAlsoLoggedIfItIsInterrupted(CapturedOutput output) throws Exception {
+        DataSource driver = new DriverManagerDataSource(H2Databases.url());
+        try (HubConnectionPool pool = new HubConnectionPool(driver, slowServer(), () -> driver,
+                new HubConnectionPool.Settings(1, TestApplications.LONG, Duration.ofHours(1)))) {
+            try (Connection _ = pool.getConnection()) {
+                Thread borrower = Thread.startVirtualThread(pool::awaitFirstConnection);
+                await().until(() -> count(pool, "waiting") == 1);
+                Time.advance(Duration.ofSeconds(10));
+                int before = output.length();
+                borrower.interrupt();
+                borrower.join();
+
+                assertThat(output.getAll().substring(before)).contains("The database takes 20000 ms to respond");
+            }
+        }
+    }
+
     private static PrimaryServer slowServer() {
         PrimaryServer primary = new PrimaryServer();
         ReflectionTestUtils.setField(ReflectionTestUtils.getField(primary, "watcher"), "latency",
@@ -126,6 +148,65 @@ class HubConnectionPoolTest {
                     Thread::startVirtualThread);
 
             await().untilAsserted(() -> assertThat(result).isCompletedWithValue("served"));
+        }
+    }
+
+    @Test
+    void anExpiredConnectionIsUsedWhileThePoolLacksAnother() throws SQLException {
+        try (HangingLogins driver = new HangingLogins(false);
+                HubConnectionPool pool = poolOfTwoThatExpireAtOnce(driver)) {
+            pool.awaitFirstConnection();
+            driver.closed.complete(true);
+            await().until(() -> count(pool, "preparing") == 0);
+
+            pool.awaitFirstConnection();
+
+            assertThat(driver.first.join().isClosed()).isFalse();
+        }
+    }
+
+    @Test
+    void aConnectionThatIsBeingClosedDoesNotDisplaceItsReplacement() {
+        CompletableFuture<Boolean> closeBegan = new CompletableFuture<>();
+        CompletableFuture<Boolean> mayClose = new CompletableFuture<>();
+        DataSource driver = new DriverManagerDataSource(H2Databases.url()) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                return (Connection) Proxy.newProxyInstance(getClass().getClassLoader(),
+                        new Class<?>[] { Connection.class }, (_, method, arguments) -> {
+                            if (method.getName().equals("close") && closeBegan.complete(true)) {
+                                mayClose.join();
+                            }
+                            return AopUtils.invokeJoinpointUsingReflection(connection, method, arguments);
+                        });
+            }
+        };
+        try (HubConnectionPool pool = poolOfTwoThatExpireAtOnce(driver)) {
+            try {
+                pool.awaitFirstConnection();
+                await().until(() -> count(pool, "idle") == 2);
+
+                Thread.startVirtualThread(pool::awaitFirstConnection);
+                await().until(() -> closeBegan.isDone() && count(pool, "preparing") == 0);
+
+                assertThat(count(pool, "idle")).isOne();
+            }
+            finally {
+                mayClose.complete(true);
+            }
+        }
+    }
+
+    private static HubConnectionPool poolOfTwoThatExpireAtOnce(DataSource driver) {
+        return new HubConnectionPool(driver, new PrimaryServer(), () -> driver,
+                new HubConnectionPool.Settings(2, Duration.ofHours(1), Duration.ZERO));
+    }
+
+    private static int count(HubConnectionPool pool, String field) {
+        synchronized (pool) {
+            Object value = ReflectionTestUtils.getField(pool, field);
+            return (value instanceof Collection<?> elements) ? elements.size() : (int) value;
         }
     }
 

@@ -86,6 +86,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     /** The connections that are being opened or checked. */
     private int preparing;
 
+    /** The connections that are being closed. They still count toward the total. */
+    private int closing;
+
     /** How many idle connections are withheld from borrowers that may still be passed. */
     private int reserved;
 
@@ -206,6 +209,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
                     this.idle.push(request.result.join());
                 }
             });
+            if (!background) {
+                logIfTooSmall(Time.since(begin));
+            }
             Thread.currentThread().interrupt();
             throw new SQLException("Interrupted while waiting for " + this, ex);
         }
@@ -254,12 +260,17 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
                 startLogin();
             }
             // An unfinished login must not displace a late one, because it may time out.
-            while (!this.idle.isEmpty()
-                    && (this.closed || this.total - this.preparing - unwanted.size() > this.settings.size())) {
+            while (!this.idle.isEmpty() && (this.closed || usable() - unwanted.size() > this.settings.size())) {
                 unwanted.add(this.idle.removeLast());
             }
+            this.closing += unwanted.size();
         }
         discard(unwanted);
+    }
+
+    /** Return the number of idle and borrowed connections. */
+    private int usable() {
+        return this.total - this.preparing - this.closing;
     }
 
     private boolean serveNext(List<Pooled> unwanted) {
@@ -268,7 +279,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             return unwanted.add(this.idle.remove());
         }
         // One at a time, because connections that were opened together expire together.
-        if (next != null && this.preparing == 0 && next.tracked().isOlderThan(this.settings.maxLifetime())) {
+        // The previous replacement may have failed or be late, so the pool must be full.
+        if (next != null && this.preparing == 0 && usable() - unwanted.size() >= this.settings.size()
+                && next.tracked().isOlderThan(this.settings.maxLifetime())) {
             startLogin();
             return unwanted.add(this.idle.remove());
         }
@@ -305,7 +318,10 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     private void discard(List<Pooled> unwanted) {
         if (!unwanted.isEmpty()) {
             unwanted.forEach((pooled) -> JdbcUtils.closeConnection(pooled.connection()));
-            update(() -> this.total -= unwanted.size());
+            update(() -> {
+                this.total -= unwanted.size();
+                this.closing -= unwanted.size();
+            });
         }
     }
 
@@ -476,6 +492,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         synchronized (this) {
             all = List.copyOf(this.idle);
             this.idle.clear();
+            this.closing += all.size();
         }
         discard(all);
     }
