@@ -56,9 +56,6 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
 
     private volatile boolean evicted;
 
-    /** Whether the current merge may end before this node's maps have been merged. */
-    private volatile boolean mergesStaleMaps;
-
     private final Job endWatch = Job.onDemand(Job.TICK, "check that Hazelcast is running", this::checkRunning);
 
     /** Notifies the listener, which takes too long for the watchdog. */
@@ -93,7 +90,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
      * memory.
      */
     private boolean checkRunning() {
-        if (!this.hazelcast.getLifecycleService().isRunning() || this.merging && this.mergesStaleMaps) {
+        if (!this.hazelcast.getLifecycleService().isRunning() || this.merging && this.evicted) {
             this.notifier.after(Duration.ZERO, this::publishSilentChange);
         }
         return !this.closed;
@@ -103,7 +100,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
         if (!this.hazelcast.getLifecycleService().isRunning()) {
             publishShutdown("Hazelcast has shut down unexpectedly, possibly because it ran out of memory");
         }
-        else if (this.merging && this.mergesStaleMaps && hasRejoined()) {
+        else if (this.merging && this.evicted && hasRejoined()) {
             publishNodesAfterMerge();
         }
     }
@@ -118,7 +115,8 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
 
     /**
      * Record whether the other members have evicted this one. They have then taken over
-     * its children already, so it need not wait until its maps have been merged.
+     * its children already, so it need not wait until its maps have been merged. A member
+     * that also lost its database may detect the eviction only during the merge.
      */
     void setEvicted(boolean evicted) {
         this.evicted = evicted;
@@ -158,10 +156,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     @Override
     public void stateChanged(LifecycleEvent event) {
         switch (event.getState()) {
-            case MERGING -> {
-                this.mergesStaleMaps = this.evicted;
-                this.merging = true;
-            }
+            case MERGING -> this.merging = true;
             case MERGED -> publishNodesAfterMerge();
             case MERGE_FAILED ->
                 publishShutdown("Hazelcast could not merge with the rest of the cluster after a network partition");

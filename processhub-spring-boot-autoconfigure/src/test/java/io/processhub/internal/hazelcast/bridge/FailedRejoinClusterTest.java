@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -23,6 +25,8 @@ import io.processhub.ChildKey;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
+import io.processhub.internal.protocol.MergePreference;
+import io.processhub.internal.runtime.Job;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.RecordingClusterListener;
@@ -37,10 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
-/**
- * Tests a member that leaves its cluster for a merge, and then has to form one of its
- * own.
- */
+/** Tests a member whose rejoin fails or is delayed. */
 @Tag("extended")
 class FailedRejoinClusterTest {
 
@@ -104,6 +105,38 @@ class FailedRejoinClusterTest {
         await().untilAsserted(() -> assertThat(hub.self()).isNotEqualTo(formerId));
         assertThat(cluster.isMerging()).isFalse();
         assertThat(hub.ends).isEmpty();
+    }
+
+    @Test
+    void memberThatDetectsItsEvictionDuringAMergeDoesNotWaitForItsMaps() {
+        AtomicBoolean joined = new AtomicBoolean();
+        CompletableFuture<Boolean> mayMergeMaps = new CompletableFuture<>();
+        HazelcastInstance master = this.members.start();
+        HazelcastInstance member = start(() -> () -> {
+            joined.set(true);
+            mayMergeMaps.join();
+        });
+        this.members.awaitSafe();
+        RecordingClusterListener hub = new RecordingClusterListener();
+        HazelcastCluster cluster = new HazelcastCluster(member, "hub");
+        cluster.open(hub);
+        String formerId = hub.self();
+        String voter = MemberNode.format(master.getCluster().getLocalMember().getSocketAddress());
+        Node node = Accessors.getNode(member);
+        Thread.ofPlatform().start(() -> node.getClusterService().merge(Accessors.getAddress(master)));
+        try {
+            await("the join").untilTrue(joined);
+            await().during(Job.TICK.multipliedBy(3)).until(cluster::isMerging);
+
+            cluster.prefer(new MergePreference(false, true, List.of(voter)));
+
+            await().untilAsserted(() -> assertThat(hub.self()).isNotEqualTo(formerId));
+            assertThat(cluster.isMerging()).isFalse();
+        }
+        finally {
+            mayMergeMaps.complete(true);
+        }
+        await("the end of the merge").until(() -> !MapMergeService.isMerging(node.getNodeEngine()));
     }
 
     /** Repeated, because a busy machine may need the whole timeout for one attempt. */
