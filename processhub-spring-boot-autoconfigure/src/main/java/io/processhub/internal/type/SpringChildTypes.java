@@ -209,7 +209,7 @@ public final class SpringChildTypes
      */
     @Override
     public void afterSingletonsInstantiated() {
-        this.types.values().forEach(ChildType::requireProxyable);
+        this.types.values().forEach(ChildType::prepareProxyClass);
         this.types.values()
             .forEach((type) -> ScopedValue
                 .where(BUILDING, new EarlyContext(ChildSpec.of("none", "none", null), null, type.stateType()))
