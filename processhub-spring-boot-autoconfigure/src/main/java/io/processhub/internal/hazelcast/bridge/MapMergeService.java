@@ -4,18 +4,13 @@ import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
 
 import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.ServiceConfig;
-import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
-import com.hazelcast.core.LifecycleListener;
 import com.hazelcast.core.LifecycleService;
-import com.hazelcast.instance.impl.LifecycleServiceImpl;
 import com.hazelcast.internal.cluster.ClusterStateListener;
 import com.hazelcast.internal.nio.Disposable;
 import com.hazelcast.internal.partition.InternalPartitionService;
@@ -24,8 +19,6 @@ import com.hazelcast.map.impl.recordstore.RecordStore;
 import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.spi.impl.merge.AbstractMergeRunnable;
 import com.hazelcast.spi.impl.merge.AbstractSplitBrainHandlerService;
-import io.processhub.internal.logging.EscapingLogger;
-import org.slf4j.Logger;
 
 /**
  * Keeps other maps from affecting the merge of the hubs' maps after a network partition.
@@ -36,8 +29,6 @@ import org.slf4j.Logger;
  * target, and keeps a failing lifecycle listener from disrupting the merge.
  */
 public final class MapMergeService implements ClusterStateListener {
-
-    private static final Logger log = EscapingLogger.of(MapMergeService.class);
 
     private static final String NAME = "processhub:mapMerge";
 
@@ -76,19 +67,9 @@ public final class MapMergeService implements ClusterStateListener {
 
     /** Hazelcast freezes a cluster that is about to merge. */
     @Override
-    @SuppressWarnings("unchecked")
     public void onClusterStateChange(ClusterState state) {
-        if (state != ClusterState.FROZEN) {
-            return;
-        }
-        try {
-            Field field = LifecycleServiceImpl.class.getDeclaredField("lifecycleListeners");
-            field.setAccessible(true);
-            Map<UUID, LifecycleListener> listeners = (Map<UUID, LifecycleListener>) field.get(this.lifecycle);
-            listeners.replaceAll((_, each) -> (each instanceof GuardedListener) ? each : new GuardedListener(each));
-        }
-        catch (ReflectiveOperationException | RuntimeException ex) {
-            log.warn("Failed to guard Hazelcast's lifecycle listeners. One that throws can block a merge.", ex);
+        if (state == ClusterState.FROZEN) {
+            LifecycleListeners.guard(this.lifecycle);
         }
     }
 
@@ -105,24 +86,6 @@ public final class MapMergeService implements ClusterStateListener {
             throw new IllegalStateException(
                     "Failed to replace MapService." + HANDLER + " in Hazelcast " + HazelcastInternals.version(), ex);
         }
-    }
-
-    /** After an exception, Hazelcast would skip the other listeners and the merge. */
-    private record GuardedListener(LifecycleListener listener) implements LifecycleListener {
-
-        @Override
-        public void stateChanged(LifecycleEvent event) {
-            try {
-                this.listener.stateChanged(event);
-            }
-            catch (OutOfMemoryError ex) {
-                throw ex;
-            }
-            catch (Throwable ex) {
-                log.error("A Hazelcast lifecycle listener failed to handle {}. Continuing.", event.getState(), ex);
-            }
-        }
-
     }
 
     /** Decorates Hazelcast's handler, whose class and methods are not public. */

@@ -19,6 +19,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
+import io.processhub.internal.hazelcast.bridge.LifecycleListeners;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Message;
@@ -77,6 +78,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     void open() {
         this.membershipId = this.hazelcast.getCluster().addMembershipListener(this);
         this.lifecycleId = this.hazelcast.getLifecycleService().addLifecycleListener(this);
+        LifecycleListeners.guard(this.hazelcast.getLifecycleService());
         publishNodes();
         if (!this.hazelcast.getLifecycleService().isRunning()) {
             publishShutdown("Hazelcast has shut down");
@@ -135,6 +137,8 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
             this.closed = true;
         }
         try {
+            // The member's shutdown usually follows.
+            LifecycleListeners.guard(this.hazelcast.getLifecycleService());
             this.hazelcast.getLifecycleService().removeLifecycleListener(this.lifecycleId);
             this.hazelcast.getCluster().removeMembershipListener(this.membershipId);
         }
