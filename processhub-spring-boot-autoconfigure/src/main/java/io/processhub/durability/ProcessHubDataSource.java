@@ -18,8 +18,9 @@ import org.springframework.beans.factory.annotation.Qualifier;
  * opens its own connections on demand where it can, and tries to reconnect several times
  * per second during an outage. For HikariCP, they have the pool's driver properties,
  * current credentials, schema, catalog, {@code connection-init-sql} and
- * {@code max-lifetime}. The hub also opens its own if there is no pool, as with
- * {@code DriverManagerDataSource} or an {@code EmbeddedDatabase}.
+ * {@code max-lifetime}. An expired connection stays in use until the hub's pool is full.
+ * The hub also opens its own if there is no pool, as with {@code DriverManagerDataSource}
+ * or an {@code EmbeddedDatabase}.
  * <p>
  * With a proxy, wrapper or routing {@code DataSource} around HikariCP, the hub opens its
  * own connections if a check at startup finds that they have the same database, user and

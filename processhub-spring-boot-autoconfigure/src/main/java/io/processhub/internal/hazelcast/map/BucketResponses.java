@@ -49,7 +49,7 @@ final class BucketResponses extends TimedResponse<List<@Nullable ChildRecord>> {
 
     /**
      * Accept the response for the commands at the given positions.
-     * @return the positions to send again, because they failed only with other commands
+     * @return the positions to send again, whose rejection other commands have caused
      */
     List<Integer> gather(List<Integer> positions, @Nullable RowList part, @Nullable Throwable failure) {
         StoreRefusal refusal = refusal(failure);
