@@ -316,14 +316,12 @@ public record ChildType(String name, String beanName, Class<?> type, ResolvableT
     /**
      * Let Spring generate the bean's proxy class now. On a busy member that takes
      * seconds, during which the first calls would wait.
-     * @throws HubStartException if the class is final and needs a subclass
      */
     void prepareProxyClass() {
         if (Modifier.isFinal(this.type.getModifiers())) {
-            requireProxyable();
             return;
         }
-        // Skip JDK proxies, which would hide the bean's class from the rest of startup.
+        // Skip JDK proxies, which would hide the bean's class from lookups by type.
         BeanDefinition definition = this.beans.getMergedBeanDefinition(this.beanName);
         if (this.type.isInterface() || definition.hasAttribute(AutoProxyUtils.EXPOSED_INTERFACES_ATTRIBUTE)) {
             return;
@@ -337,7 +335,11 @@ public record ChildType(String name, String beanName, Class<?> type, ResolvableT
         }
     }
 
-    private void requireProxyable() {
+    /** Fail if the class is final and needs a subclass as its proxy. */
+    void requireProxyable() {
+        if (!Modifier.isFinal(this.type.getModifiers())) {
+            return;
+        }
         try {
             generateProxyClass((_) -> true);
         }

@@ -209,12 +209,17 @@ public final class SpringChildTypes
      */
     @Override
     public void afterSingletonsInstantiated() {
-        this.types.values().forEach(ChildType::prepareProxyClass);
+        this.types.values().forEach(ChildType::requireProxyable);
         this.types.values()
             .forEach((type) -> ScopedValue
                 .where(BUILDING, new EarlyContext(ChildSpec.of("none", "none", null), null, type.stateType()))
                 .run(() -> new ChildDependencies(type.beans()).require(type.beanName())));
         this.types.values().forEach(SpringChildTypes::warnIfInjected);
+    }
+
+    @Override
+    public void prepareProxyClasses() {
+        this.types.values().forEach(ChildType::prepareProxyClass);
     }
 
     private static void warnIfInjected(ChildType type) {

@@ -145,6 +145,7 @@ class SpringChildTypesTest {
         SpringChildTypes types = new SpringChildTypes(context.getBeanFactory(), "default", List.of("default"),
                 ValueJson.DEFAULT_MAX_SIZE);
         types.afterSingletonsInstantiated();
+        types.prepareProxyClasses();
         return types;
     }
 
