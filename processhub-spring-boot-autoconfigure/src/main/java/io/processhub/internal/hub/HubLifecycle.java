@@ -120,20 +120,13 @@ public final class HubLifecycle
         switch (event) {
             case ContextRefreshedEvent refreshed when refreshed.getApplicationContext() == this.context
                     && !hasRunners(refreshed.getApplicationContext()) ->
-                onReady();
+                takeChildren();
             case ApplicationStartedEvent started when started.getApplicationContext() == this.context ->
                 Threads.platform("processhub-startup").start(this::awaitRunners);
-            case ApplicationReadyEvent ready when ready.getApplicationContext() == this.context -> onReady();
+            case ApplicationReadyEvent ready when ready.getApplicationContext() == this.context -> takeChildren();
             default -> {
             }
         }
-    }
-
-    private void onReady() {
-        if (!this.hub.isCallOnly()) {
-            this.hub.types().prepareProxyClasses();
-        }
-        takeChildren();
     }
 
     /**

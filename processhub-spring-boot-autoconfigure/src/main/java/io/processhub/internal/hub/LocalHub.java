@@ -287,10 +287,6 @@ public final class LocalHub implements Hub {
         return this.run.member().locator().ended(key);
     }
 
-    ChildTypes types() {
-        return this.types;
-    }
-
     /** Return whether a child type of this member is an entity type. */
     public boolean isEntityType(String type) {
         return this.types.names().contains(type) && this.types.idleTimeout(type) != null;

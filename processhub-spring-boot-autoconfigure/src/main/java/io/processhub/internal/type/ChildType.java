@@ -10,7 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.processhub.AlarmListener;
@@ -29,7 +28,6 @@ import org.slf4j.Logger;
 
 import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.ProxyConfig;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -314,51 +312,26 @@ public record ChildType(String name, String beanName, Class<?> type, ResolvableT
     }
 
     /**
-     * Let Spring generate the bean's proxy class now. On a busy member that takes
-     * seconds, during which the first calls would wait.
+     * Let Spring create the proxy class of a final class now, instead of at the first
+     * call.
      */
-    void prepareProxyClass() {
-        if (Modifier.isFinal(this.type.getModifiers())) {
-            return;
-        }
-        // Skip JDK proxies, which would hide the bean's class from lookups by type.
-        BeanDefinition definition = this.beans.getMergedBeanDefinition(this.beanName);
-        if (this.type.isInterface() || definition.hasAttribute(AutoProxyUtils.EXPOSED_INTERFACES_ATTRIBUTE)) {
-            return;
-        }
-        try {
-            generateProxyClass(ProxyConfig::isProxyTargetClass);
-        }
-        catch (RuntimeException | LinkageError ex) {
-            log.warn("Failed to generate the proxy class of child type '{}'. Its children may not start.", this.name,
-                    ex);
-        }
-    }
-
-    /** Fail if the class is final and needs a subclass as its proxy. */
     void requireProxyable() {
-        if (!Modifier.isFinal(this.type.getModifiers())) {
+        if (!Modifier.isFinal(this.type.getModifiers()) || !(this.beans instanceof AbstractBeanFactory factory)) {
             return;
         }
         try {
-            generateProxyClass((_) -> true);
+            Class<?> exposed = this.type;
+            for (BeanPostProcessor processor : factory.getBeanPostProcessors()) {
+                if (processor instanceof SmartInstantiationAwareBeanPostProcessor proxies
+                        && processor instanceof ProxyConfig) {
+                    exposed = proxies.determineBeanType(exposed, this.beanName);
+                }
+            }
         }
         catch (AopConfigException ex) {
             throw new HubStartException("Child type '" + this.name + "': " + this.type.getName()
                     + " is a record or a final class, so Spring cannot apply @Transactional or other advice to it.",
                     "Make it a class that is not final, or remove the annotation and use a TransactionTemplate.", ex);
-        }
-    }
-
-    private void generateProxyClass(Predicate<ProxyConfig> included) {
-        if (this.beans instanceof AbstractBeanFactory factory) {
-            Class<?> exposed = this.type;
-            for (BeanPostProcessor processor : factory.getBeanPostProcessors()) {
-                if (processor instanceof SmartInstantiationAwareBeanPostProcessor proxies
-                        && processor instanceof ProxyConfig config && included.test(config)) {
-                    exposed = proxies.determineBeanType(exposed, this.beanName);
-                }
-            }
         }
     }
 

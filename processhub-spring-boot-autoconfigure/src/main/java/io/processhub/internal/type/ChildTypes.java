@@ -33,13 +33,6 @@ public interface ChildTypes {
         return null;
     }
 
-    /**
-     * Generate the proxy classes of the types. This runs their static initializers, which
-     * may rely on the application being ready.
-     */
-    default void prepareProxyClasses() {
-    }
-
     /** Return the codec for the values that these types exchange between members. */
     default ValueJson json() {
         return ValueJson.PLAIN;

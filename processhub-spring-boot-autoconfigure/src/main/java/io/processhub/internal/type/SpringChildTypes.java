@@ -217,11 +217,6 @@ public final class SpringChildTypes
         this.types.values().forEach(SpringChildTypes::warnIfInjected);
     }
 
-    @Override
-    public void prepareProxyClasses() {
-        this.types.values().forEach(ChildType::prepareProxyClass);
-    }
-
     private static void warnIfInjected(ChildType type) {
         for (String consumer : type.beans().getDependentBeans(type.beanName())) {
             log.warn("Bean '{}' injects child type '{}', so it receives a separate instance that the hub does not"

@@ -5,7 +5,6 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
@@ -30,8 +29,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.annotation.AliasFor;
-import org.springframework.transaction.annotation.EnableTransactionManagement;
-import org.springframework.transaction.annotation.Transactional;
 
 import static io.processhub.internal.type.CommonTypes.types;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -106,47 +103,6 @@ class SpringChildTypesTest {
                     ValueJson.DEFAULT_MAX_SIZE);
             assertThat(types.create(ChildSpec.of("a", "idle", null)).type().toClass()).isEqualTo(Idle.class);
         }
-    }
-
-    @Test
-    void firstChildUsesProxyClassFromStartup() {
-        try (var context = new AnnotationConfigApplicationContext()) {
-            SpringChildTypes types = start(context, ClassProxies.class, Advised.class);
-            Class<?> generated = context.getType("child");
-            assertThat(generated).hasSuperclass(Advised.class);
-            assertThat(context.getBean(AtomicInteger.class)).as("instances").hasValue(0);
-            assertThat(types.create(ChildSpec.of("a", "advised", null)).bean()).isExactlyInstanceOf(generated);
-        }
-    }
-
-    @Test
-    void startupDoesNotHideChildClassBehindJdkProxy() {
-        try (var context = new AnnotationConfigApplicationContext()) {
-            start(context, InterfaceProxies.class, Advised.class);
-            assertThat(context.getType("child")).isEqualTo(Advised.class);
-        }
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void failureToGenerateProxyClassDoesNotFailStartup(CapturedOutput output) {
-        try (var context = new AnnotationConfigApplicationContext()) {
-            start(context, ClassProxies.class, PrivateConstructor.class);
-            assertThat(output).contains("Failed to generate the proxy class of child type 'private'");
-        }
-    }
-
-    private static SpringChildTypes start(AnnotationConfigApplicationContext context, Class<?> proxies,
-            Class<?> child) {
-        context.register(proxies);
-        context.getBeanFactory().registerSingleton("instances", new AtomicInteger());
-        context.registerBean("child", child);
-        context.refresh();
-        SpringChildTypes types = new SpringChildTypes(context.getBeanFactory(), "default", List.of("default"),
-                ValueJson.DEFAULT_MAX_SIZE);
-        types.afterSingletonsInstantiated();
-        types.prepareProxyClasses();
-        return types;
     }
 
     @Test
@@ -296,41 +252,6 @@ class SpringChildTypesTest {
 
         @Override
         public void run(ChildContext<Void> child) {
-        }
-
-    }
-
-    @EnableTransactionManagement(proxyTargetClass = true)
-    static class ClassProxies {
-
-    }
-
-    @EnableTransactionManagement
-    static class InterfaceProxies {
-
-    }
-
-    @HubProcess("advised")
-    static class Advised extends SleepingChild {
-
-        Advised(AtomicInteger instances) {
-            instances.incrementAndGet();
-        }
-
-        @Transactional
-        void save() {
-        }
-
-    }
-
-    @HubProcess("private")
-    static class PrivateConstructor extends SleepingChild {
-
-        private PrivateConstructor() {
-        }
-
-        @Transactional
-        void save() {
         }
 
     }
