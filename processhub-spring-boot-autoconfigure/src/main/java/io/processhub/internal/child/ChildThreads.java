@@ -283,9 +283,9 @@ public final class ChildThreads {
                 .isFirst(incarnation.key(), incarnation.type(), "did not end after they were asked to stop", stack,
                         "it keeps its claim until it ends")) {
                 log.warn(
-                        "Child {} is still running {} after it was asked to stop, and keeps its claim until it ends."
+                        "Child {} is still running {} ms after it was asked to stop, and keeps its claim until it ends."
                                 + " Make sure that it returns when it is interrupted:\n" + stack,
-                        incarnation.key(), incarnation.context().spec().shutdown());
+                        incarnation.key(), incarnation.context().spec().shutdown().toMillis());
             }
             this.stuck.add(incarnation.key());
             if (!isAlive(incarnation.key())) {

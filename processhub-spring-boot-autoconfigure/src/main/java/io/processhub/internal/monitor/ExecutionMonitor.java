@@ -35,6 +35,13 @@ public final class ExecutionMonitor {
 
     private static final Logger log = EscapingLogger.of(ExecutionMonitor.class);
 
+    /**
+     * How much of a method's time in a {@link StoreWait} does not count toward its
+     * interrupt, as a multiple of {@code blocked-after}. Without a limit, a dead
+     * connection or a loop of writes would never be interrupted.
+     */
+    private static final int STORE_WAIT_ALLOWANCE = 3;
+
     private final ExecutionSettings settings;
 
     private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
@@ -391,6 +398,11 @@ public final class ExecutionMonitor {
 
         private final long blockedAfter;
 
+        private long checkedAt = this.since;
+
+        /** The time in a {@link StoreWait} by which {@link #since} has been advanced. */
+        private long excluded;
+
         private int seen;
 
         private boolean reported;
@@ -411,19 +423,38 @@ public final class ExecutionMonitor {
 
         /**
          * Set whether a {@link StoreWait} is timed separately and never interrupted. One
-         * within the method is not, because a loop of writes would never be reported.
+         * within the method only delays the interrupt.
          */
         public void setOutsideMethod(boolean outsideMethod) {
             this.outsideMethod = outsideMethod;
         }
 
         private void recordProgress(long now) {
-            boolean waits = this.outsideMethod && StoreWait.isWaiting(this.thread);
-            if (this.progressed.getAsBoolean() || waits != this.waitsForStore) {
-                this.waitsForStore = waits;
+            boolean waits = StoreWait.isWaiting(this.thread);
+            boolean waitsOutside = waits && this.outsideMethod;
+            if (this.progressed.getAsBoolean() || waitsOutside != this.waitsForStore) {
+                this.waitsForStore = waitsOutside;
                 this.since = now;
+                this.excluded = 0;
                 this.reported = false;
             }
+            else if (waits && !waitsOutside && !this.reported && mayIntervene()) {
+                exclude(now - this.checkedAt);
+            }
+            this.checkedAt = now;
+        }
+
+        /** An interrupt would close the connection, and replacing it is even slower. */
+        private void exclude(long waited) {
+            long begin = this.since;
+            if (this.excluded / STORE_WAIT_ALLOWANCE < ExecutionMonitor.this.settings.blockedAfter().toNanos()) {
+                this.excluded += waited;
+                this.since = begin + waited;
+            }
+        }
+
+        private boolean mayIntervene() {
+            return this.restart != null && ExecutionMonitor.this.settings.onBlocked() != OnBlocked.REPORT;
         }
 
         private BlockedCode describe() {

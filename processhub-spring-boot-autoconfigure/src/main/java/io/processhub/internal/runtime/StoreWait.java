@@ -4,8 +4,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Marks a thread that waits for a read or write of the hub's own, so that the delay is
- * not attributed to a child's method. A wait must not enclose a child's code.
+ * Marks a thread that waits for a read or write of the hub's own, or for the connection
+ * of a transaction that includes one, so that the delay is not attributed to a child's
+ * method. A wait must not enclose a child's code.
  */
 public final class StoreWait implements AutoCloseable {
 

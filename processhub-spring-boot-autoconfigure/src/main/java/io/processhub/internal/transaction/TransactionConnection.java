@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.CodeTimeout;
 import io.processhub.internal.runtime.ConnectionWatch;
+import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.TransactionalStore.SharedTransaction;
@@ -260,7 +261,9 @@ final class TransactionConnection implements TransactionSynchronization {
                 if (!this.resolved) {
                     // Fetch the connection first, so that a failure arrives as it would
                     // without the hub.
-                    handle.getConnection().getMetaData();
+                    try (StoreWait _ = StoreWait.begin()) {
+                        handle.getConnection().getMetaData();
+                    }
                     join();
                 }
             }
@@ -285,7 +288,7 @@ final class TransactionConnection implements TransactionSynchronization {
         if (!this.resolved && !this.released) {
             // Set first, because the hub's own statements also count as a use.
             this.resolved = true;
-            try {
+            try (StoreWait _ = StoreWait.begin()) {
                 this.shared = find();
             }
             catch (RuntimeException ex) {
@@ -410,7 +413,9 @@ final class TransactionConnection implements TransactionSynchronization {
     private void release() {
         cancelAbandonedStatement();
         if (this.shared != null && !this.released) {
-            this.exceededTimeout = this.shared.release();
+            try (StoreWait _ = StoreWait.begin()) {
+                this.exceededTimeout = this.shared.release();
+            }
         }
         this.watches.forEach(ConnectionWatch::end);
         this.released = true;

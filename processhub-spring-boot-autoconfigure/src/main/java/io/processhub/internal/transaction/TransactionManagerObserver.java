@@ -20,6 +20,7 @@ import io.processhub.internal.runtime.CodeTimeout;
 import io.processhub.internal.runtime.ConnectionPressure;
 import io.processhub.internal.runtime.ConnectionReserve;
 import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +100,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
      * A wait for a connection. Waiting for the share of background work says nothing
      * about the pool.
      */
-    private record Wait(long since, @Nullable BackgroundScope background) {
+    private record Wait(long since, @Nullable BackgroundScope background, StoreWait mark) {
 
         long duration(long now) {
             return Math.min(now - this.since,
@@ -167,9 +168,18 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         }
 
         private synchronized void beginWait() {
-            this.waiting.put(Thread.currentThread(), new Wait(Time.nanos(), BackgroundScope.current()));
+            removeWait();
+            this.waiting.put(Thread.currentThread(),
+                    new Wait(Time.nanos(), BackgroundScope.current(), StoreWait.begin()));
             if (!this.checking) {
                 check();
+            }
+        }
+
+        private synchronized void removeWait() {
+            Wait wait = this.waiting.remove(Thread.currentThread());
+            if (wait != null) {
+                wait.mark().close();
             }
         }
 
@@ -201,7 +211,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
 
         /** End the current thread's wait, and return whether it was interrupted. */
         private synchronized boolean endWait(boolean begun) {
-            this.waiting.remove(Thread.currentThread());
+            removeWait();
             this.lastBegin = begun ? Time.nanos() : this.lastBegin;
             return this.interrupted.remove(Thread.currentThread());
         }

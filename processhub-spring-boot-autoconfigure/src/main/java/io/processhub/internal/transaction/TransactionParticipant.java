@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 
 import io.processhub.ChildStateException;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.TransactionalStore.SharedTransaction;
 import org.jspecify.annotations.Nullable;
@@ -224,7 +225,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
         if (this.unit.transaction().messageCount() > 0) {
             connect();
         }
-        try {
+        try (StoreWait _ = StoreWait.begin()) {
             SharedTransaction shared = (this.connection != null) ? this.connection.join() : null;
             if (this.connection != null && shared == null) {
                 this.unit.transaction().restrict(OTHER_DATABASE);
