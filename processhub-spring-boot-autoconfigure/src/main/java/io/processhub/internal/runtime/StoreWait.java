@@ -12,13 +12,15 @@ public final class StoreWait implements AutoCloseable {
 
     private static final Set<Thread> WAITING = ConcurrentHashMap.newKeySet();
 
+    private final Thread thread = Thread.currentThread();
+
     private final boolean outermost;
 
     private StoreWait(boolean outermost) {
         this.outermost = outermost;
     }
 
-    /** Mark the current thread until it closes the result. */
+    /** Mark the current thread until the result is closed. */
     public static StoreWait begin() {
         return new StoreWait(WAITING.add(Thread.currentThread()));
     }
@@ -30,7 +32,7 @@ public final class StoreWait implements AutoCloseable {
     @Override
     public void close() {
         if (this.outermost) {
-            WAITING.remove(Thread.currentThread());
+            WAITING.remove(this.thread);
         }
     }
 

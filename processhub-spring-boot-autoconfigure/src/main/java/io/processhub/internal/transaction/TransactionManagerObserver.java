@@ -84,8 +84,9 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         if (bean instanceof ConfigurableTransactionManager manager && bean instanceof PlatformTransactionManager) {
             // The application may have set an immutable collection.
             List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-            listeners.addFirst(new StatementReporter());
-            listeners.add(new Listener(manager));
+            Listener listener = new Listener(manager);
+            listeners.addFirst(new StatementReporter(listener));
+            listeners.add(listener);
             manager.setTransactionExecutionListeners(listeners);
         }
         return bean;
@@ -111,12 +112,15 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
 
     /**
      * Precedes the application's listeners, which could otherwise retain the connection
-     * holder that it replaces.
+     * holder that it replaces, or run within a {@link StoreWait}.
      */
-    private static final class StatementReporter implements TransactionExecutionListener {
+    private record StatementReporter(Listener listener) implements TransactionExecutionListener {
 
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (UnitOfWork.current() != null) {
+                this.listener.endStoreWait();
+            }
             if (failure == null && transaction.isNewTransaction()) {
                 TransactionConnection.reportStatements(transaction);
             }
@@ -168,7 +172,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         }
 
         private synchronized void beginWait() {
-            removeWait();
+            endStoreWait();
             this.waiting.put(Thread.currentThread(),
                     new Wait(Time.nanos(), BackgroundScope.current(), StoreWait.begin()));
             if (!this.checking) {
@@ -176,8 +180,8 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
             }
         }
 
-        private synchronized void removeWait() {
-            Wait wait = this.waiting.remove(Thread.currentThread());
+        private synchronized void endStoreWait() {
+            Wait wait = this.waiting.get(Thread.currentThread());
             if (wait != null) {
                 wait.mark().close();
             }
@@ -190,6 +194,14 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
 
         private synchronized void check() {
             long now = Time.nanos();
+            // Spring skips this listener's afterBegin if another listener has thrown.
+            Map.copyOf(this.waiting).forEach((thread, wait) -> {
+                if (!thread.isAlive()) {
+                    wait.mark().close();
+                    this.waiting.remove(thread);
+                    this.interrupted.remove(thread);
+                }
+            });
             this.waiting.forEach((thread, wait) -> {
                 long waited = wait.duration(now);
                 if (Math
@@ -211,7 +223,8 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
 
         /** End the current thread's wait, and return whether it was interrupted. */
         private synchronized boolean endWait(boolean begun) {
-            removeWait();
+            endStoreWait();
+            this.waiting.remove(Thread.currentThread());
             this.lastBegin = begun ? Time.nanos() : this.lastBegin;
             return this.interrupted.remove(Thread.currentThread());
         }

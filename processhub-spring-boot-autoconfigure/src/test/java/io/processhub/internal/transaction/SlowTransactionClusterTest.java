@@ -8,10 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
+import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.support.Outlasting;
 import io.processhub.support.TestDatabase;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static io.processhub.internal.transaction.Accounts.script;
@@ -67,6 +71,28 @@ class SlowTransactionClusterTest {
         List<SlowTransaction> hanging = beginAll(Outlasting.JOIN::awaitInterrupt);
 
         await().until(() -> hanging.stream().allMatch((each) -> each.interrupted.getNow(false)));
+    }
+
+    @Test
+    void applicationsListenerIsNoPartOfTheWaitAndItsFailureEndsIt() {
+        TransactionManagerObserver observer = new TransactionManagerObserver(() -> null, () -> Duration.ofMinutes(10));
+        CompletableFuture<Boolean> marked = new CompletableFuture<>();
+        DataSourceTransactionManager manager = new DataSourceTransactionManager(new SlowTransaction(this.database.url(),
+                Step.CONNECT, () -> await().until(observer::areConnectionsScarce)));
+        manager.addListener(new TransactionExecutionListener() {
+            @Override
+            public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+                marked.complete(StoreWait.isWaiting(Thread.currentThread()));
+                throw new IllegalStateException("Expected");
+            }
+        });
+        observer.postProcessAfterInitialization(manager, "failing");
+
+        call(this.cluster.create("ordinary"), (_) -> manager.getTransaction(null));
+
+        await().until(marked::isDone);
+        await().until(() -> !observer.areConnectionsScarce());
+        assertThat(marked).isCompletedWithValue(false);
     }
 
     private List<SlowTransaction> beginAll(Runnable delay) {
