@@ -182,13 +182,23 @@ public final class StateQueue<C extends StateQueue.Command, R> {
         }
 
         private void sendNext() {
-            Duration delay = StateQueue.this.batchDelay.get();
+            Duration delay = delay();
             if (delay.isZero() || hasFullBatch()) {
                 sendWaiting();
             }
             else {
                 Scheduler.SHARED.delaying(delay, Threads.virtual("processhub-store")).execute(this::sendWaiting);
             }
+        }
+
+        /**
+         * A busy child sends its next write just after a response. If that missed the
+         * next batch, its calls would wait for up to four slow commits.
+         */
+        private Duration delay() {
+            Duration requested = StateQueue.this.batchDelay.get();
+            Duration slow = StateQueue.this.batchTimeout;
+            return (requested.isZero() && this.lastDuration >= slow.toNanos()) ? slow.dividedBy(16) : requested;
         }
 
         private boolean hasFullBatch() {
