@@ -66,8 +66,8 @@ record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
         String url = schema.awaitDatabase();
         HubDataSources.runInitializers(beans);
         schema.prepare(properties);
-        DataSource connection = HubDataSources.forStores(database, Math.clamp(durability.connections(), 0, 1), limit,
-                true, schema.tables(), true);
+        DataSource connection = HubDataSources.forMemberTable(database, durability.connections() > 0, limit,
+                schema.tables());
         if (connection instanceof HubConnectionPool own) {
             try (StartupWait _ = StartupWait.begin("for a connection to the table of members")) {
                 own.awaitFirstConnection();

@@ -132,7 +132,21 @@ final class HubDataSources {
      */
     static DataSource forStores(DataSource source, int size, Duration timeout, boolean dedicated, DurableTables tables,
             boolean reachable) {
-        HubConnectionPool.Settings settings = new HubConnectionPool.Settings(size, timeout, MAX_LIFETIME);
+        return open(source, new HubConnectionPool.Settings(size, timeout, MAX_LIFETIME), dedicated, tables, reachable);
+    }
+
+    /**
+     * Return the connection for the table of members.
+     * @param own whether the hub may open connections outside the source's pool
+     */
+    static DataSource forMemberTable(DataSource source, boolean own, Duration timeout, DurableTables tables) {
+        return open(source, new HubConnectionPool.Settings(own ? 1 : 0, timeout, MAX_LIFETIME, false), true, tables,
+                true);
+    }
+
+    private static DataSource open(DataSource source, HubConnectionPool.Settings settings, boolean dedicated,
+            DurableTables tables, boolean reachable) {
+        int size = settings.size();
         if (source instanceof EmbeddedDatabase || UNPOOLED.contains(source.getClass().getName())
                 || Dialects.isUnpooled(source)) {
             return (size > 0) ? new HubConnectionPool(source, PrimaryServer.of(source), () -> source, settings)

@@ -78,6 +78,15 @@ class DatabasePresetClusterTest {
 
     @Tag("extended")
     @Test
+    void errorsOfTheMemberTableDoNotMisquoteTheNumberOfConnections() {
+        ProcessHubTemplate hub = this.cluster.startHub(Worker.class, "processhub.durability.connections=12");
+
+        assertThat(this.cluster.context(hub).getBean(DatabaseMembership.class).pool())
+            .hasToString("the pool for the table of members");
+    }
+
+    @Tag("extended")
+    @Test
     void eachPropertyOverridesThePreset(@TempDir Path directory) throws IOException {
         ProcessHubTemplate hub = this.cluster.startHub(Worker.class,
                 new TestCa(directory, "ca").issue("member")

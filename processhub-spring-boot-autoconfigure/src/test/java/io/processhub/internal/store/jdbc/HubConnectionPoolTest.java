@@ -118,6 +118,24 @@ class HubConnectionPoolTest {
         }
     }
 
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aPoolOfFixedSizeDoesNotAskForMoreConnections(CapturedOutput output) throws Exception {
+        DataSource driver = new DriverManagerDataSource(H2Databases.url());
+        try (HubConnectionPool pool = new HubConnectionPool(driver, slowServer(), () -> driver,
+                new HubConnectionPool.Settings(1, TestApplications.LONG, Duration.ofHours(1), false))) {
+            Thread borrower;
+            try (Connection _ = pool.getConnection()) {
+                borrower = Thread.startVirtualThread(pool::awaitFirstConnection);
+                await().until(() -> count(pool, "waiting") == 1);
+                Time.advance(Duration.ofSeconds(10));
+            }
+            borrower.join();
+
+            assertThat(output).doesNotContain("Raise that property");
+        }
+    }
+
     private static PrimaryServer slowServer() {
         PrimaryServer primary = new PrimaryServer();
         ReflectionTestUtils.setField(ReflectionTestUtils.getField(primary, "watcher"), "latency",

@@ -115,8 +115,18 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
      * The settings of a pool.
      *
      * @param timeout how long a login or a check occupies its place in the pool
+     * @param configurable whether {@code processhub.durability.connections} is the size
      */
-    public record Settings(int size, Duration timeout, Duration maxLifetime) {
+    public record Settings(int size, Duration timeout, Duration maxLifetime, boolean configurable) {
+
+        public Settings(int size, Duration timeout, Duration maxLifetime) {
+            this(size, timeout, maxLifetime, true);
+        }
+
+        Settings withMaxLifetime(Duration lifetime) {
+            return new Settings(this.size, this.timeout, lifetime, this.configurable);
+        }
+
     }
 
     /** A borrower that waits. Guarded by the pool. */
@@ -223,7 +233,8 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     private void logIfTooSmall(Duration waited) {
         Duration latency = latency();
-        if (waited.compareTo(LONG_WAIT) >= 0 && latency.compareTo(SLOW) >= 0 && isExhausted()) {
+        if (this.settings.configurable() && waited.compareTo(LONG_WAIT) >= 0 && latency.compareTo(SLOW) >= 0
+                && isExhausted()) {
             this.throttle
                 .info(this,
                         "The database takes {} ms to respond, and a statement waited {} ms for a connection from {}."
@@ -510,7 +521,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     @Override
     public String toString() {
-        return "the hub's own pool (processhub.durability.connections: " + this.settings.size() + ")";
+        return this.settings.configurable()
+                ? "the hub's own pool (processhub.durability.connections: " + this.settings.size() + ")"
+                : "the pool for the table of members";
     }
 
     final class Unpooled extends DelegatingDataSource {

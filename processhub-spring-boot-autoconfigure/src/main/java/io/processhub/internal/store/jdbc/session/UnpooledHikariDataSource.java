@@ -91,9 +91,7 @@ public final class UnpooledHikariDataSource extends AbstractDataSource {
         return new HubConnectionPool(this, PrimaryServer.of(this.application), () -> {
             HikariDataSource pool = this.application.unwrap(HikariDataSource.class);
             return Arrays.<@Nullable Object>asList(pool, pool.getCredentials().getUsername(), pool.getCatalog());
-        }, (configured > 0)
-                ? new HubConnectionPool.Settings(settings.size(), settings.timeout(), Duration.ofMillis(configured))
-                : settings);
+        }, (configured > 0) ? settings.withMaxLifetime(Duration.ofMillis(configured)) : settings);
     }
 
     /**
