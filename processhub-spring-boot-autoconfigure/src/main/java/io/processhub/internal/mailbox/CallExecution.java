@@ -193,7 +193,7 @@ final class CallExecution extends MailboxExecution {
                     && !unit().wasDeniedShare(thrown)) {
                 // Count the attempt, because a message that always hangs must not stay
                 // first in its inbox.
-                attempt.end(MessageAttempt.Verdict.FAILED, FailureText.of(thrown));
+                attempt.end(MessageAttempt.Verdict.FAILED, FailureText.of(thrown) + interruptNote());
             }
         }
         return failed;
@@ -233,13 +233,13 @@ final class CallExecution extends MailboxExecution {
         if (unit().isWriteFailure(thrown)) {
             outcome.logFailure(thrown);
             return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
-                    "the transaction was rolled back: " + thrown.getMessage()));
+                    "the transaction was rolled back: " + thrown.getMessage() + interruptNote()));
         }
         if (thrown instanceof InterruptedException && this.callee.mailbox().isClosed()) {
             return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
-                    "the call was interrupted because the child was stopped"));
+                    "the call was interrupted because the child was stopped" + interruptNote()));
         }
-        return outcome.threw(thrown);
+        return outcome.threw(thrown, interruptNote());
     }
 
 }

@@ -69,7 +69,8 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
         }
     }
 
-    CallResult threw(Throwable thrown) {
+    /** End the call with an exception, and append a note to its description. */
+    CallResult threw(Throwable thrown, String note) {
         Committed committed = this.unit.transaction().committed();
         boolean invalidArguments = this.target != null && Violations.areOfParameters(thrown, this.target.method());
         // A business exception would make the caller believe that the method has not
@@ -92,8 +93,8 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
             case EVERYTHING ->
                 AFTER_COMMIT + "the method's work was already committed when a callback or advice threw ";
         };
-        return failed(
-                new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW, text + FailureText.withCauses(thrown),
+        return failed(new CallResult.Failed(
+                new CallMessage.Failure(Reason.CHILD_THREW, text + FailureText.withCauses(thrown) + note,
                         thrown.getClass().getName(), declared, false, committed != Committed.NOTHING)));
     }
 

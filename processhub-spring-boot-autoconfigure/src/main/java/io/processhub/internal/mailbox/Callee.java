@@ -194,7 +194,7 @@ public final class Callee {
             catch (ChildStateException ex) {
                 cause = ex;
             }
-            CallResult result = (cause == null) ? outcome.returned(reply) : outcome.threw(cause);
+            CallResult result = (cause == null) ? outcome.returned(reply) : outcome.threw(cause, "");
             if (result instanceof CallResult.Failed) {
                 token.handle().fail();
             }

@@ -149,6 +149,17 @@ abstract sealed class MailboxExecution extends Execution permits CallExecution, 
         }
     }
 
+    /**
+     * Return the text to append to the description of a failure. An interrupt can surface
+     * as any exception, such as a failed rollback, which does not show its cause.
+     */
+    final String interruptNote() {
+        return (this.watch != null && this.watch.hasIntervened())
+                ? " (the hub had interrupted the method because it was blocked; see processhub.calls.blocked-after and"
+                        + " processhub.calls.on-blocked)"
+                : "";
+    }
+
     /** Record that {@link Step#COMMIT} has begun the unit. */
     final void began(UnitOfWork begun) {
         this.unit = begun;

@@ -409,6 +409,8 @@ public final class ExecutionMonitor {
 
         private volatile boolean outsideMethod;
 
+        private volatile boolean intervened;
+
         /** Whether the last check found a {@link StoreWait} outside the method. */
         private volatile boolean waitsForStore;
 
@@ -427,6 +429,11 @@ public final class ExecutionMonitor {
          */
         public void setOutsideMethod(boolean outsideMethod) {
             this.outsideMethod = outsideMethod;
+        }
+
+        /** Return whether {@link OnBlocked} has interrupted the operation. */
+        public boolean hasIntervened() {
+            return this.intervened;
         }
 
         private void recordProgress(long now) {
@@ -471,6 +478,7 @@ public final class ExecutionMonitor {
         private void intervene() {
             OnBlocked action = ExecutionMonitor.this.settings.onBlocked();
             if (this.restart != null && action != OnBlocked.REPORT && ExecutionMonitor.this.watches.contains(this)) {
+                this.intervened = true;
                 if (action == OnBlocked.RESTART) {
                     this.restart.run();
                 }

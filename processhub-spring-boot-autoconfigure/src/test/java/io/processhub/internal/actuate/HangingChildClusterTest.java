@@ -105,7 +105,8 @@ class HangingChildClusterTest {
             CompletableFuture<String> hanging = hub.ask("a", "hang", String.class, HOUR);
             assertThat(hanging).failsWithin(Duration.ofSeconds(30))
                 .withThrowableThat()
-                .withCauseInstanceOf(ChildCallException.class);
+                .withCauseInstanceOf(ChildCallException.class)
+                .withMessageContaining("processhub.calls.on-blocked");
             await().until(() -> this.server.clients.get() == instances);
             assertThat(hub.ask("a", "next", String.class).join()).isEqualTo("done");
             assertThat(this.server.clients).hasValue(instances);

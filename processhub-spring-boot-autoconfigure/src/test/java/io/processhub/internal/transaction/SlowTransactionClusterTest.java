@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
+import io.processhub.ChildCallException;
+import io.processhub.HubMessage;
 import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.support.Outlasting;
@@ -28,6 +30,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static io.processhub.internal.transaction.Accounts.script;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests how {@code on-blocked} treats the hub's steps within a child's transaction. */
@@ -71,6 +74,28 @@ class SlowTransactionClusterTest {
         List<SlowTransaction> hanging = beginAll(Outlasting.JOIN::awaitInterrupt);
 
         await().until(() -> hanging.stream().allMatch((each) -> each.interrupted.getNow(false)));
+    }
+
+    @Test
+    void onlyTheFailuresOfInterruptedMethodsNameTheProperty() {
+        Accounts.Script hang = (account) -> account.jdbc().execute("select pg_sleep(60)");
+        Handle receiver = this.cluster.create("durable");
+        Handle callee = this.cluster.create("ordinary");
+        this.cluster.hub()
+            .send(HubMessage.toChild(Accounts.Account.class, receiver.id(),
+                    (account) -> account.transactional(script(hang))));
+
+        assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> callee.call().transactional(script(hang)))
+            .withMessageContaining("processhub.calls.on-blocked");
+        await().untilAsserted(() -> assertThat(this.cluster.jdbc()
+            .queryForList("select last_error from PROCESSHUB_MESSAGE where receiver = ?", String.class, receiver.id()))
+            .singleElement()
+            .asString()
+            .contains("processhub.calls.on-blocked"));
+        assertThatExceptionOfType(ChildCallException.class)
+            .isThrownBy(() -> callee.call().transactional(script((account) -> account.jdbc().execute("select 1 / 0"))))
+            .withMessageContaining("division by zero")
+            .withMessageNotContaining("on-blocked");
     }
 
     @Test
