@@ -109,9 +109,9 @@ public final class CarrierStarvationDetector implements Runnable {
         }
         String stack = Threads.stack(thread);
         log.warn("Child {} has occupied a carrier thread for {} s because it is computing or blocked in native code,"
-                + " which may starve other virtual threads. If this is intended, run it on a platform thread with"
-                + " @HubProcess(computes = true).\n" + stack, suspect.key(),
-                Duration.ofNanos(now - suspect.since()).toSeconds());
+                + " or because this member is short of CPU time. That may starve other virtual threads. If the child"
+                + " is meant to compute that long, run it on a platform thread with @HubProcess(computes = true).\n"
+                + stack, suspect.key(), Duration.ofNanos(now - suspect.since()).toSeconds());
         return new Suspect(suspect.key(), suspect.carrier(), suspect.since(), stack);
     }
 
