@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -79,9 +80,11 @@ public final class JsonStateSerializer implements StateSerializer {
     /**
      * Return the next state with the stored fields that its classes do not have.
      * @param reading the result of reading the stored state
+     * @param deleted receives the fields of replaced objects, by path
      * @throws IllegalStateException if the value of such a field cannot be kept
      */
-    public byte[] keepUnknownFields(byte[] stored, Reading reading, byte[] next, Type type) throws IOException {
+    public byte[] keepUnknownFields(byte[] stored, Reading reading, byte[] next, Type type,
+            Map<String, List<String>> deleted) throws IOException {
         if (reading.isComplete()) {
             return next;
         }
@@ -89,7 +92,7 @@ public final class JsonStateSerializer implements StateSerializer {
             StateTrees trees = new StateTrees();
             UnknownFields fields = findUnknown(tree(stored), reading, type, trees);
             JsonNode merged = trees.write(deserialize(next, type), type, this.json);
-            fields.copyTo(merged);
+            deleted.putAll(fields.copyTo(merged));
             byte[] bytes = this.json.bytes(merged, JsonNode.class);
             requireReadable(bytes, reading, next, type);
             return bytes;
@@ -141,11 +144,6 @@ public final class JsonStateSerializer implements StateSerializer {
                             + ex.getMessage(),
                     ex);
         }
-    }
-
-    /** Return the path of a value that only the second form of a state has, if any. */
-    public @Nullable String findMissingValue(byte[] whole, byte[] part) {
-        return JsonTrees.findMissingValue(tree(whole), tree(part));
     }
 
     private JsonNode tree(byte[] bytes) {

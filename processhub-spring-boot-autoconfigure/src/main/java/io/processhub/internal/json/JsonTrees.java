@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -78,13 +77,6 @@ final class JsonTrees {
         return MissingNode.getInstance();
     }
 
-    /** Return the path of a value other than null that only the part has, if any. */
-    static @Nullable String findMissingValue(JsonNode whole, JsonNode part) {
-        Map<String, JsonNode> others = members(whole);
-        return (!part.isContainer() && !part.isNull() && !part.equals(whole)) ? "" : findBelow(part,
-                (step, inner) -> findMissingValue(others.getOrDefault(step, MissingNode.getInstance()), inner));
-    }
-
     /** Return the path of a field that a value lacks and another has, if any. */
     static @Nullable String findMissingField(JsonNode value, JsonNode other) {
         Map<String, Integer> surplus = new LinkedHashMap<>();
@@ -105,12 +97,16 @@ final class JsonTrees {
         });
     }
 
-    /** Add the objects within a value, beginning with the value itself. */
-    static void addObjects(JsonNode value, Collection<JsonNode> objects) {
-        if (value.isObject()) {
-            objects.add(value);
+    /** Add the outermost objects within some values. */
+    static void addObjects(Iterable<JsonNode> values, Collection<JsonNode> objects) {
+        for (JsonNode value : values) {
+            if (value.isObject()) {
+                objects.add(value);
+            }
+            else {
+                addObjects(value, objects);
+            }
         }
-        value.forEach((inner) -> addObjects(inner, objects));
     }
 
     /** Return the fields or elements of a value by their steps in a path. */
@@ -132,12 +128,11 @@ final class JsonTrees {
     }
 
     static @Nullable String findPath(JsonNode value, Predicate<JsonNode> wanted) {
-        return wanted.test(value) ? "" : findBelow(value, (_, inner) -> findPath(inner, wanted));
-    }
-
-    private static @Nullable String findBelow(JsonNode value, BiFunction<String, JsonNode, @Nullable String> search) {
+        if (wanted.test(value)) {
+            return "";
+        }
         for (Map.Entry<String, JsonNode> member : members(value).entrySet()) {
-            String path = search.apply(member.getKey(), member.getValue());
+            String path = findPath(member.getValue(), wanted);
             if (path != null) {
                 return member.getKey() + path;
             }

@@ -1,24 +1,21 @@
 package io.processhub.internal.json;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.NullNode;
 
 import org.springframework.util.Assert;
@@ -27,11 +24,8 @@ import org.springframework.util.Assert;
  * The fields of a stored state that only a newer release has, and that this release
  * copies into the state that it writes. An instance serves one write.
  * <p>
- * The fields stay at their place, and with an unchanged object that is in a collection or
- * has moved. A nested object counts as replaced if its property {@code id} differs, or if
- * all of its several known fields or non-null values do. A write is rejected if it
- * replaces an object that has such fields, or leaves more than one possibility for which
- * object has them.
+ * JSON has no object identity, so objects are matched first by their places, and the rest
+ * by their values or IDs. An object without a certain match loses its unknown fields.
  */
 final class UnknownFields {
 
@@ -45,19 +39,31 @@ final class UnknownFields {
 
     private final StateTrees trees;
 
-    /** The unknown fields of each object in the known form, and of its match. */
+    /** The unknown fields of each object in the known form. */
     private final IdentityHashMap<JsonNode, Map<String, JsonNode>> fields = new IdentityHashMap<>();
 
-    private final List<Match> matches = new ArrayList<>();
+    /** The match of each object in the next state. */
+    private final IdentityHashMap<JsonNode, Match> matches = new IdentityHashMap<>();
+
+    /** The objects of both states that have a match. */
+    private final Set<JsonNode> matched = identitySet();
 
     /** The objects of the known form that are no longer at their places. */
     private final List<JsonNode> removed = new ArrayList<>();
 
-    /** The removed objects whose places other objects have taken. */
-    private final Set<JsonNode> replaced = Collections.newSetFromMap(new IdentityHashMap<>());
-
-    /** The objects of the next state that are new at their places, outermost first. */
+    /** The objects of the next state that are new at their places. */
     private final List<JsonNode> added = new ArrayList<>();
+
+    /** The objects whose places similar objects have taken. */
+    private final Set<JsonNode> displaced = identitySet();
+
+    /** The objects that may have either changed or moved. */
+    private final Set<JsonNode> ambiguous = identitySet();
+
+    /**
+     * Identifies the maps within a replaced object, whose entries still have their keys.
+     */
+    private final IdentityHashMap<JsonNode, Object> mapIds = new IdentityHashMap<>();
 
     /**
      * Find the unknown fields.
@@ -114,141 +120,145 @@ final class UnknownFields {
     }
 
     /**
-     * Add the fields to the next state. Those of a deleted object are deleted with it.
-     * @throws IllegalStateException if the write must be rejected
+     * Add the fields to the next state.
+     * @return the deleted fields by path, unless the write only removes their objects
      */
-    void copyTo(JsonNode next) {
-        try {
+    Map<String, List<String>> copyTo(JsonNode next) {
+        matchState(next);
+        findHiddenMoves();
+        if (!this.displaced.isEmpty() || !this.ambiguous.isEmpty()) {
+            Stream.of(this.matches.keySet(), this.matched, this.removed, this.added).forEach(Collection::clear);
             matchState(next);
         }
-        catch (IllegalStateException ex) {
-            // Similar objects that have exchanged places look like changed ones at first.
-            markExchanged();
-            this.matches.forEach((one) -> this.fields.remove(one.after()));
-            Stream.of(this.matches, this.removed, this.added).forEach(List::clear);
-            matchState(next);
+        this.matches.forEach((after, one) -> fieldsOf(one.before()).forEach(after.asObject()::putIfAbsent));
+        Map<String, List<String>> deleted = new LinkedHashMap<>();
+        if (!this.matched.containsAll(this.added)) {
+            findDeleted(this.known, "state", deleted);
         }
-        this.matches.forEach((one) -> fieldsOf(one.before()).forEach(one.after().asObject()::putIfAbsent));
+        return deleted;
     }
 
-    /** A difference in one field is never a move: a transfer can swap two balances. */
-    private void markExchanged() {
-        Map<Integer, List<JsonNode>> origins = withChanged(this.removed, Match::before);
-        Map<Integer, List<JsonNode>> targets = withChanged(this.added, Match::after);
-        changed().filter((one) -> !equalTo(one.after(), origins).isEmpty() && !equalTo(one.before(), targets).isEmpty())
-            .filter((one) -> differences(one.before(), one.after()).size() > 1)
-            .forEach((one) -> this.replaced.add(one.before()));
+    private void findDeleted(JsonNode part, String path, Map<String, List<String>> deleted) {
+        if (!this.matched.contains(part) && fieldsOf(part).values().stream().anyMatch(UnknownFields::isSet)) {
+            deleted.put(path, List.copyOf(fieldsOf(part).keySet()));
+        }
+        JsonTrees.members(part).forEach((step, inner) -> findDeleted(inner, path + step, deleted));
     }
 
+    /** Outer objects are matched first, because they take their parts with them. */
     private void matchState(JsonNode next) {
-        match(this.known, next);
-        Map<Integer, List<JsonNode>> departed = byContent(this.removed.stream());
-        Map<Integer, List<JsonNode>> arrived = byContent(this.added.stream());
-        ToIntFunction<JsonNode> surplus = (object) -> equalTo(object, arrived).size()
-                - equalTo(object, departed).size();
-        rejectReplacements(surplus);
-        matchMoves(surplus);
-    }
-
-    private void match(JsonNode before, JsonNode after) {
-        boolean objects = before.isObject() && after.isObject()
-                && before.path(SealedTypeIntrospector.PROPERTY).equals(after.path(SealedTypeIntrospector.PROPERTY));
-        if (before.isArray() && after.isArray()) {
-            matchElements(before, after);
-        }
-        else if (objects && (areEqual(before, after) || !isReplaced(before, after))) {
-            this.matches.add(new Match(before, after));
-            this.fields.put(after, fieldsOf(before));
-            namesOf(before, after).forEach((name) -> match(before.path(name), after.path(name)));
-        }
-        else {
-            JsonTrees.addObjects(before, this.removed);
-            JsonTrees.addObjects(after, this.added);
-            if (objects) {
-                this.replaced.add(before);
+        match(this.known, next, true);
+        Set<JsonNode> opened = identitySet();
+        for (int progress = -1; progress < this.matched.size() + opened.size();) {
+            progress = this.matched.size() + opened.size();
+            matchBy(this.trees::contentOf, this.removed, this.added, false);
+            matchBy(this::identityOf, this.removed, this.added, false);
+            if (progress == this.matched.size() + opened.size()) {
+                // An equal part of an object with another ID is another part.
+                Set<Class<?>> replacing = unmatched(this.added).map(this.trees::classOf).collect(Collectors.toSet());
+                unmatched(this.removed)
+                    .filter((one) -> idOf(one).isEmpty() || !replacing.contains(this.trees.classOf(one)))
+                    .filter(opened::add)
+                    .forEach((one) -> JsonTrees.addObjects(one, this.removed));
+                unmatched(this.added).filter(opened::add).forEach((one) -> JsonTrees.addObjects(one, this.added));
             }
         }
     }
 
-    private boolean isReplaced(JsonNode before, JsonNode after) {
+    private void match(JsonNode before, JsonNode after, boolean keyed) {
+        if (before.isArray() && after.isArray()) {
+            matchBy(this.trees::contentOf, before.values(), after.values(), true);
+            matchBy(this::identityOf, before.values(), after.values(), false);
+            JsonTrees.addObjects(before, this.removed);
+            JsonTrees.addObjects(after, this.added);
+        }
+        else if (before.isObject() && after.isObject() && (areEqual(before, after) || isSame(before, after, keyed))) {
+            this.matches.put(after, new Match(before, after, keyed));
+            Collections.addAll(this.matched, before, after);
+            namesOf(before, after).forEach((name) -> match(before.path(name), after.path(name), isMap(before)));
+        }
+        else {
+            JsonTrees.addObjects(List.of(before), this.removed);
+            JsonTrees.addObjects(List.of(after), this.added);
+            identifyMaps(before, after);
+        }
+    }
+
+    private boolean isSame(JsonNode before, JsonNode after, boolean keyed) {
         List<String> own = namesOf(before, after).filter((name) -> this.trees.isField(before, name)).toList();
         // Unrelated objects often leave the same optional field unset.
         List<String> set = own.stream().filter(before::hasNonNull).toList();
         List<String> compared = (set.size() > 1) ? set : own;
-        boolean differs = idOf(before).isPresent() ? !idOf(before).equals(idOf(after))
-                : compared.size() > 1 && differences(before, after).containsAll(compared);
-        return differs && before != this.known || this.replaced.contains(before)
-                || this.trees.classOf(before) != this.trees.classOf(after);
+        boolean same = idOf(before).isPresent() ? idOf(before).equals(idOf(after))
+                : keyed || compared.size() < 2 || !differences(before, after).containsAll(compared);
+        return (same || before == this.known) && !this.displaced.contains(before) && !this.ambiguous.contains(before)
+                && this.trees.classOf(before) == this.trees.classOf(after);
     }
 
-    private void matchElements(JsonNode before, JsonNode after) {
-        Map<Integer, List<JsonNode>> next = byContent(after.valueStream());
-        byContent(before.valueStream()).forEach((content, sources) -> {
-            List<JsonNode> targets = Objects.requireNonNullElse(next.remove(content), List.of());
-            reject(!targets.isEmpty() && targets.size() < sources.size() && variants(sources).size() > 1, before,
-                    "has lost one of several elements that differ only in them");
-            for (int i = 0; i < Math.max(sources.size(), targets.size()); i++) {
-                match((i < sources.size()) ? sources.get(i) : MissingNode.getInstance(),
-                        (i < targets.size()) ? targets.get(i) : MissingNode.getInstance());
+    private void identifyMaps(JsonNode before, JsonNode after) {
+        if (isMap(before) && isMap(after)) {
+            this.mapIds.put(after, this.mapIds.computeIfAbsent(before, (_) -> new Object()));
+        }
+        before.forEachEntry((name, inner) -> identifyMaps(inner, after.path(name)));
+    }
+
+    /**
+     * Match the parts that have the same key, unless there are several possible results.
+     * @param ordered whether their order decides, provided that none was removed
+     */
+    private void matchBy(Function<JsonNode, Object> key, Collection<JsonNode> before, Collection<JsonNode> after,
+            boolean ordered) {
+        Map<Object, List<JsonNode>> next = unmatched(after).collect(Collectors.groupingBy(key));
+        unmatched(before).collect(Collectors.groupingBy(key)).forEach((shared, sources) -> {
+            List<JsonNode> targets = next.getOrDefault(shared, List.of());
+            if (ordered && targets.size() >= sources.size() || !targets.isEmpty() && targets.size() <= sources.size()
+                    && Stream.concat(sources.stream(), targets.stream()).noneMatch(this.ambiguous::contains)
+                    && sources.stream().map(this::valuesWithin).distinct().count() == 1) {
+                for (int i = 0; i < Math.min(sources.size(), targets.size()); i++) {
+                    match(sources.get(i), targets.get(i), false);
+                }
             }
         });
-        next.values().forEach((targets) -> targets.forEach((one) -> JsonTrees.addObjects(one, this.added)));
     }
 
-    /** An object that disappears while one of its class appears may have become that. */
-    private void rejectReplacements(ToIntFunction<JsonNode> surplus) {
-        Map<Class<?>, Set<Optional<Integer>>> newIds = new HashMap<>();
-        this.added.stream()
-            .filter((one) -> surplus.applyAsInt(one) > 0)
-            .forEach((one) -> newIds.computeIfAbsent(this.trees.classOf(one), (_) -> new HashSet<>()).add(idOf(one)));
-        for (JsonNode object : this.removed) {
-            if (surplus.applyAsInt(object) < 0 && !valuesWithin(object).isEmpty()) {
-                boolean own = fieldsOf(object).values().stream().anyMatch(UnknownFields::isSet);
-                reject(this.replaced.contains(object) && (own || idOf(object).isPresent()), object,
-                        "was replaced by an object with another id, another class or other values in all fields");
-                Set<Optional<Integer>> ids = newIds.get(this.trees.classOf(object));
-                reject(ids != null && (own || !ids.contains(idOf(object))), object, "was changed or replaced");
+    /** A move to the place of a similar object looks like a change at first. */
+    private void findHiddenMoves() {
+        List<Match> changed = this.matches.values()
+            .stream()
+            .filter((one) -> one.before() != this.known && !isMap(one.before()) && idOf(one.before()).isEmpty()
+                    && !areEqual(one.before(), one.after()))
+            .toList();
+        Set<Integer> departed = unmatched(this.removed).map(this.trees::contentOf).collect(Collectors.toSet());
+        Set<Integer> arrived = unmatched(this.added).map(this.trees::contentOf).collect(Collectors.toSet());
+        Set<Integer> results = changed.stream()
+            .map(Match::after)
+            .map(this.trees::contentOf)
+            .collect(Collectors.toSet());
+        Map<Integer, Set<Object>> origins = Stream.concat(unmatched(this.removed), changed.stream().map(Match::before))
+            .collect(Collectors.groupingBy(this.trees::contentOf,
+                    Collectors.mapping(this::valuesWithin, Collectors.toSet())));
+        for (Match one : changed) {
+            int before = this.trees.contentOf(one.before());
+            int after = this.trees.contentOf(one.after());
+            boolean exchanged = origins.containsKey(after) && (arrived.contains(before) || results.contains(before));
+            // A difference in one field proves no move: a transfer can swap two balances.
+            if ((exchanged || !one.keyed() && departed.contains(after))
+                    && differences(one.before(), one.after()).size() > 1) {
+                this.displaced.add(one.before());
+            }
+            else if (!one.keyed() && (arrived.contains(before) || !Set.<Object>of(valuesWithin(one.before()))
+                .containsAll(origins.getOrDefault(after, Set.of())))) {
+                Collections.addAll(this.ambiguous, one.before(), one.after());
             }
         }
     }
 
-    private void matchMoves(ToIntFunction<JsonNode> surplus) {
-        Map<Integer, List<JsonNode>> origins = withChanged(this.removed, Match::before);
-        origins.replaceAll((_, equal) -> variants(equal));
-        Set<JsonNode> moved = Collections.newSetFromMap(new IdentityHashMap<>());
-        for (JsonNode object : List.copyOf(this.added)) {
-            List<JsonNode> sources = equalTo(object, origins);
-            if (!sources.isEmpty() && !moved.contains(object)) {
-                reject(sources.size() > 1
-                        || surplus.applyAsInt(object) > 0 && !valuesWithin(sources.getFirst()).isEmpty(),
-                        sources.getFirst(), "was copied, or has moved as one of several equal objects");
-                match(sources.getFirst(), object);
-                JsonTrees.addObjects(object, moved);
-            }
-        }
-        for (Match one : changed().toList()) {
-            reject(equalTo(one.after(), origins).stream()
-                .anyMatch((origin) -> !valuesWithin(origin).equals(valuesWithin(one.after()))), one.before(),
-                    "has a change that could also be a move");
-        }
-    }
-
-    private Stream<Match> changed() {
-        return this.matches.stream()
-            .filter((one) -> this.trees.classOf(one.before()) != Map.class && !areEqual(one.before(), one.after()));
-    }
-
-    private Map<Integer, List<JsonNode>> withChanged(List<JsonNode> objects, Function<Match, JsonNode> side) {
-        return byContent(Stream.concat(objects.stream(), changed().map(side)));
+    private Stream<JsonNode> unmatched(Collection<JsonNode> parts) {
+        return List.copyOf(parts).stream().filter((part) -> !this.matched.contains(part));
     }
 
     private List<String> differences(JsonNode one, JsonNode other) {
         return namesOf(one, other).filter((name) -> !areEqual(one.path(name), other.path(name))).toList();
-    }
-
-    private void reject(boolean condition, JsonNode part, String problem) {
-        Assert.state(!condition,
-                () -> "state" + JsonTrees.findPath(this.known, (node) -> node == part) + " " + problem);
     }
 
     private static Stream<String> namesOf(JsonNode one, JsonNode other) {
@@ -264,21 +274,21 @@ final class UnknownFields {
         return this.trees.contentOf(one) == this.trees.contentOf(other);
     }
 
-    private Map<Integer, List<JsonNode>> byContent(Stream<JsonNode> parts) {
-        return parts.collect(Collectors.groupingBy(this.trees::contentOf));
+    /** Return the class and the ID, or a value that equals no other. */
+    private Object identityOf(JsonNode part) {
+        return idOf(part).isPresent() ? List.of(this.trees.classOf(part), idOf(part))
+                : this.mapIds.getOrDefault(part, new Object());
     }
 
-    private List<JsonNode> equalTo(JsonNode part, Map<Integer, List<JsonNode>> groups) {
-        return groups.getOrDefault(this.trees.contentOf(part), List.of());
+    private boolean isMap(JsonNode part) {
+        return this.trees.classOf(part) == Map.class;
     }
 
-    /** Return one of each group of equal parts that also have equal unknown values. */
-    private List<JsonNode> variants(List<JsonNode> equal) {
-        Set<Map<String, Object>> seen = new HashSet<>();
-        return equal.stream().filter((part) -> seen.add(valuesWithin(part))).toList();
+    private static Set<JsonNode> identitySet() {
+        return Collections.newSetFromMap(new IdentityHashMap<>());
     }
 
-    /** Return the unknown values at any depth. A null never causes a rejection. */
+    /** Return the unknown values other than null, at any depth. */
     private Map<String, Object> valuesWithin(JsonNode part) {
         Map<String, Object> values = new HashMap<>(fieldsOf(part));
         values.values().removeIf(NullNode.class::isInstance);
@@ -295,7 +305,8 @@ final class UnknownFields {
         return this.fields.getOrDefault(object, Map.of());
     }
 
-    private record Match(JsonNode before, JsonNode after) {
+    /** Two forms of an object, which is {@code keyed} if it is the value of a map. */
+    private record Match(JsonNode before, JsonNode after, boolean keyed) {
     }
 
 }

@@ -2,6 +2,9 @@ package io.processhub.internal.state;
 
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -14,6 +17,7 @@ import io.processhub.internal.json.JsonStateSerializer.Reading;
 import io.processhub.internal.json.StateVersions;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -37,6 +41,8 @@ public final class StateCodec {
 
     /** The classes for which unknown stored fields have been logged. */
     private final Set<Class<?>> warned = ConcurrentHashMap.newKeySet();
+
+    private final LogThrottle deletions = new LogThrottle(log);
 
     public StateCodec(StateSerializer serializer, int maxSize) {
         this.serializer = serializer;
@@ -178,7 +184,7 @@ public final class StateCodec {
         return read(key, bytes, type, true, (json, reading) -> {
             // Nulls alone are never a reason to reject a state.
             if (!reading.unknown().isEmpty()) {
-                keep(json, bytes, reading, json.serialize(reading.state(), type), type);
+                keep(key, json, bytes, reading, json.serialize(reading.state(), type), type);
             }
             onUnknown.run();
             reading.unknown().forEach((owner, names) -> {
@@ -201,7 +207,7 @@ public final class StateCodec {
         }
         byte[] bytes;
         try {
-            bytes = keep(json, stored, json.read(stored, type, true), next, type);
+            bytes = keep(key, json, stored, json.read(stored, type, true), next, type);
         }
         catch (Exception | LinkageError | StackOverflowError ex) {
             throw new ChildStateException(key, "the change was not saved: " + FailureText.of(ex), ex);
@@ -209,30 +215,18 @@ public final class StateCodec {
         return requireSize(key, bytes);
     }
 
-    /**
-     * Return a changed state with the fields that it would have if all changes were one
-     * write. An object may have been removed by one change, and added by a later one.
-     * @param origin the state before the first change
-     * @param stepwise the result of keeping the fields change by change
-     * @throws ChildStateException if the two ways assign a value differently
-     */
-    public byte[] restoreUnknownFields(ChildKey key, byte[] origin, byte[] stepwise, byte[] next, Type type) {
-        byte[] bytes = keepUnknownFields(key, origin, next, type);
-        String path = (this.serializer instanceof JsonStateSerializer json) ? json.findMissingValue(bytes, stepwise)
-                : null;
-        if (path != null) {
-            throw new ChildStateException(key,
-                    "the change was not saved: The state has fields that this release does"
-                            + " not have, and the object with state" + path + " was both moved and changed. " + REMEDY,
-                    null);
-        }
-        return bytes;
-    }
-
-    private static byte[] keep(JsonStateSerializer json, byte[] stored, Reading reading, byte[] next, Type type)
+    private byte[] keep(ChildKey key, JsonStateSerializer json, byte[] stored, Reading reading, byte[] next, Type type)
             throws IOException {
         try {
-            return json.keepUnknownFields(stored, reading, next, type);
+            Map<String, List<String>> deleted = new LinkedHashMap<>();
+            byte[] bytes = json.keepUnknownFields(stored, reading, next, type, deleted);
+            if (!deleted.isEmpty()) {
+                this.deletions.warn(List.of(type, Set.copyOf(deleted.values())),
+                        "Child {} replaces or removes {} objects with fields that this release does not have. The write"
+                                + " deletes those fields, including {}. An object keeps them if its property 'id' is unchanged.",
+                        key, deleted.size(), deleted.entrySet().stream().limit(10).toList());
+            }
+            return bytes;
         }
         catch (IllegalStateException ex) {
             throw new IllegalStateException(describe(reading) + ". At least one of them cannot be kept, because "

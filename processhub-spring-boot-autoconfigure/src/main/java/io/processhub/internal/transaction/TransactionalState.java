@@ -71,15 +71,14 @@ public final class TransactionalState extends StateBinding implements State<Obje
 
     /**
      * Return what to store in place of the current bytes, given the encoded value.
-     * @param origin the bytes that an earlier change of the same unit has replaced
+     * @param origin the bytes that an earlier change of the same unit has replaced. All
+     * changes count as one write, because one may add an object that another has removed.
      */
     byte[] keepUnknownFields(byte @Nullable [] origin, byte @Nullable [] current, byte[] next) {
-        if (current == null) {
-            return next;
-        }
-        byte[] bytes = child().checkpoints().bytes().keepUnknownFields(key(), current, next, this.type);
-        return (origin == null || origin == current) ? bytes
-                : child().checkpoints().bytes().restoreUnknownFields(key(), origin, bytes, next, this.type);
+        return (current == null) ? next
+                : child().checkpoints()
+                    .bytes()
+                    .keepUnknownFields(key(), (origin != null) ? origin : current, next, this.type);
     }
 
     boolean hasUnknownFields() {

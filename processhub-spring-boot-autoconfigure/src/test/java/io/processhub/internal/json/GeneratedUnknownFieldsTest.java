@@ -11,7 +11,6 @@ import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
-import io.processhub.ChildStateException;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.support.Seeds;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +22,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Edits a state as the newer release would, so that each object carries its own secret.
  * The older release writes the same edits without the secrets, and must store the same
- * result. The operations alone determine whether it must reject the write instead.
+ * result. The operations alone determine which objects are replaced and lose theirs.
  */
 class GeneratedUnknownFieldsTest {
 
@@ -42,7 +40,7 @@ class GeneratedUnknownFieldsTest {
     private static final int SLOTS = 14;
 
     @Test
-    void fieldsStayWithTheirObjectsOrTheWriteIsRejected() {
+    void fieldsStayWithTheirObjectsUnlessThoseAreReplaced() {
         Seeds.run(1000, (seed) -> {
             Model model = new Model(seed);
             for (int slot = 0; slot < SLOTS; slot++) {
@@ -55,14 +53,7 @@ class GeneratedUnknownFieldsTest {
             for (int edits = model.random.nextInt(1, 5); edits > 0; edits--) {
                 model.edit(free.removeLast(), free.removeLast());
             }
-            try {
-                assertKept(stored, model.state());
-                assertThat(model.mustReject).as("must reject %s -> %s", stored, model.state()).isFalse();
-            }
-            catch (ChildStateException ex) {
-                assertThat(model.mustReject || model.added && model.removed).as("may reject: %s", ex).isTrue();
-                assertThat(ex.getMessage()).containsPattern("because state\\.(one|two|map\\.k|list\\[|set\\[)");
-            }
+            assertKept(stored, model.state());
         });
     }
 
@@ -98,7 +89,14 @@ class GeneratedUnknownFieldsTest {
             boolean exchanged = IntStream.range(0, LIST)
                 .anyMatch((i) -> before[i] != null && model.slots[i] != null && !before[i].equals(model.slots[i]));
             if (oneField && exchanged) {
-                assertThatThrownBy(() -> assertKept(stored, model.state())).isInstanceOf(ChildStateException.class);
+                JsonNode written = write(stored, model.state());
+                // A map's key identifies its value. Elsewhere, a secret can only be
+                // deleted.
+                stored.path("map").forEachEntry((key, value) -> {
+                    JsonNode kept = written.path("map").asObject().remove(key);
+                    assertThat(kept == null || kept.path("secret").equals(value.path("secret"))).isTrue();
+                });
+                assertThat(ownersOfSecrets(stored)).containsAll(ownersOfSecrets(written));
             }
             else {
                 assertKept(stored, model.state());
@@ -122,12 +120,24 @@ class GeneratedUnknownFieldsTest {
         assertKept(stored, next);
     }
 
+    private static List<String> ownersOfSecrets(JsonNode state) {
+        return state.findParents("inner")
+            .stream()
+            .filter((one) -> one.has("secret"))
+            .map((one) -> one.path("a") + ":" + one.path("secret"))
+            .toList();
+    }
+
     private static void assertKept(JsonNode stored, JsonNode expected) {
+        assertThat((Object) write(stored, expected)).isEqualTo(expected);
+    }
+
+    private static JsonNode write(JsonNode stored, JsonNode expected) {
         JsonNode next = expected.deepCopy();
         removeSecrets(next);
         byte[] written = new StateCodec(new JsonStateSerializer(), 1 << 20).keepUnknownFields(ChildKey.of("a"),
                 stored.toString().getBytes(UTF_8), next.toString().getBytes(UTF_8), Root.class);
-        assertThat((Object) ValueJson.PLAIN.tree(new String(written, UTF_8))).isEqualTo(expected);
+        return ValueJson.PLAIN.tree(new String(written, UTF_8));
     }
 
     private static void removeSecrets(JsonNode node) {
@@ -142,12 +152,6 @@ class GeneratedUnknownFieldsTest {
         final @Nullable ObjectNode[] slots = new ObjectNode[SLOTS];
 
         final Random random;
-
-        boolean mustReject;
-
-        boolean added;
-
-        boolean removed;
 
         private int counter;
 
@@ -181,7 +185,6 @@ class GeneratedUnknownFieldsTest {
             if (this.slots[slot] == null) {
                 this.slots[slot] = create(this.random.nextInt(3), this::unique);
                 removeSecrets(this.slots[slot]);
-                this.added = true;
                 return;
             }
             switch (this.random.nextInt(8)) {
@@ -189,23 +192,39 @@ class GeneratedUnknownFieldsTest {
                     ObjectNode object = within(slot);
                     (object.has("id") ? List.of("id") : List.of("a", "b"))
                         .forEach((name) -> object.put(name, unique()));
-                    removeSecrets(object);
-                    this.mustReject = true;
+                    if (object.has("id") || object != this.slots[slot] || !isInMap(slot)) {
+                        removeSecrets(object);
+                    }
                 }
                 case 1 -> {
                     within(slot).put("a", unique());
-                    swap(slot, other);
-                    this.mustReject = true;
+                    // Without an ID, this would be a change of the map's value.
+                    if (this.slots[slot].has("id") || !isInMap(slot) && !isInMap(other)) {
+                        replaceUnlessIdentified(slot);
+                        swap(slot, other);
+                    }
+                    else if (slot >= LIST) {
+                        replaceUnlessIdentified(slot);
+                    }
                 }
                 case 2, 3 -> {
                     within(slot).put("b", unique());
-                    this.mustReject |= slot >= LIST;
+                    if (slot >= LIST) {
+                        replaceUnlessIdentified(slot);
+                    }
                 }
-                case 4 -> {
-                    this.slots[slot] = null;
-                    this.removed = true;
-                }
+                case 4 -> this.slots[slot] = null;
                 default -> swap(slot, other);
+            }
+        }
+
+        private static boolean isInMap(int slot) {
+            return slot >= MAP && slot < LIST;
+        }
+
+        private void replaceUnlessIdentified(int slot) {
+            if (!this.slots[slot].has("id")) {
+                removeSecrets(this.slots[slot]);
             }
         }
 

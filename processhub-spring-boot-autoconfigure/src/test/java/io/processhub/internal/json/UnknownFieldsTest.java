@@ -18,10 +18,14 @@ import io.processhub.internal.state.StateCodec;
 import io.processhub.test.ChildTestKit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.util.StdConverter;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -61,6 +65,15 @@ class UnknownFieldsTest {
             {list:[{v:1,x:null}]}              | {list:[{v:2}]}            | {list:[{v:2}]}
             {shape:{@type:Circle,v:1,x:1}}     | {shape:{@type:Circle,v:2}} | {shape:{@type:Circle,v:2,x:1}}
             {shape:{@type:Circle,v:1,x:1}}     | {shape:{@type:Square,v:1}} | {shape:{@type:Square,v:1}}
+            {list:[{v:1,x:1}]}                 | {list:[{v:2}]}            | {list:[{v:2}]}
+            {list:[{v:1,x:1},{v:1,x:2}]}       | {list:[{v:1}]}            | {list:[{v:1}]}
+            {map:{a:{v:1,x:1},b:{v:2,x:2}}}    | {map:{a:{v:2},b:{v:1}}}   | {map:{a:{v:2,x:1},b:{v:1,x:2}}}
+            {map:{a:{v:1,x:1}}}                | {map:{a:{v:2},b:{v:1}}}   | {map:{a:{v:2,x:1},b:{v:1}}}
+            {map:{a:{v:1,x:1},b:{v:1,x:2}}}    | {one:{v:1}}               | {one:{v:1}}
+            {one:{v:1,x:1}}                    | {list:[{v:1},{v:1}]}      | {list:[{v:1},{v:1}]}
+            {one:{v:1,x:1}}                    | {one:{v:2},map:{a:{v:1}}} | {one:{v:2},map:{a:{v:1}}}
+            {one:{v:1,x:1},list:[{v:2,x:2}]}   | {one:{v:2},list:[]}       | {one:{v:2},list:[]}
+            {map:{a:{v:1,x:null},b:{v:2,x:2}}} | {map:{b:{v:1}}}           | {map:{b:{v:1,x:2}}}
             """)
     void olderReleaseKeepsUnknownFields(String stored, String next, String expected) {
         try (ChildTestKit kit = start(json(stored))) {
@@ -74,14 +87,6 @@ class UnknownFieldsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            {list:[{v:1,x:1}]}           | {list:[{v:2}]} | state.list[0] was changed or replaced
-            {list:[{v:1,x:1},{v:1,x:2}]} | {list:[{v:1}]} | differ only in them
-            {map:{a:{v:1,x:1},b:{v:2,x:2}}} | {map:{a:{v:2},b:{v:1}}} | could also be a move
-            {map:{a:{v:1,x:1},b:{v:1,x:2}}} | {one:{v:1}}             | several equal objects
-            {one:{v:1,x:1}}              | {list:[{v:1},{v:1}]} | several equal objects
-            {one:{v:1,x:1}}              | {one:{v:2},map:{a:{v:1}}} | state.one was copied
-            {one:{v:1,x:1},list:[{v:2,x:2}]} | {one:{v:2},list:[]} | could also be a move
-            {map:{a:{v:1,x:null},b:{v:2,x:2}}} | {map:{b:{v:1}}}   | could also be a move
             {one:{x:1}}                  | {n:1}          | may have been renamed
             {list:[{v:1,x:1},{x:2}]}     | {n:1}          | may have been renamed
             """)
@@ -132,37 +137,33 @@ class UnknownFieldsTest {
     }
 
     @Test
-    void objectThatIsBothMovedAndChangedIsRejected() {
+    void objectWithAnIdCanBeBothMovedAndChanged() {
         String a = "{'id':'a','n':0,'x':1}";
-        assertThatThrownBy(
-                () -> write("{'current':" + a + ",'done':[]}", new Tasks(new Task("b", 0), List.of(new Task("a", 1)))))
-            .hasMessageContaining("state.current was replaced");
-        assertThatThrownBy(
-                () -> write("{'current':" + a + ",'done':[{'id':'b','n':0}]}", new Tasks(new Task("b", 1), List.of())))
-            .hasMessageContaining("state.current was replaced");
+        assertThat(write("{'current':" + a + ",'done':[]}", new Tasks(new Task("b", 0), List.of(new Task("a", 1)))))
+            .containsOnlyOnce("\"x\"")
+            .contains("\"a\",\"n\":1,\"x\":1");
+        assertThat(write("{'current':" + a + ",'done':[{'id':'b','n':0}]}", new Tasks(new Task("b", 1), List.of())))
+            .doesNotContain("\"x\"");
         assertThat(write("{'current':" + a + ",'done':[]}", new Tasks(new Task("a", 1), List.of(new Task("b", 0)))))
             .contains("{\"id\":\"a\",\"n\":1,\"x\":1}");
     }
 
     @Test
-    void nestedChangeThatCouldBeAMoveIsRejected() {
+    void nestedChangeThatCouldBeAMoveDeletesTheFields() {
         String stored = "{'all':{'a':{'item':{'v':0,'x':1}},'b':{'item':{'v':2,'x':2}}}}";
-        assertThatThrownBy(() -> write(stored, new Slots(Map.of("a", new Slot(new Item(2))))))
-            .hasMessageContaining("could also be a move");
+        assertThat(write(stored, new Slots(Map.of("a", new Slot(new Item(2)))))).doesNotContain("\"x\"");
         assertThat(write(stored, new Slots(Map.of("a", new Slot(new Item(1)))))).contains("{\"v\":1,\"x\":1}");
         Slots swapped = new Slots(Map.of("a", new Slot(new Item(2)), "b", new Slot(new Item(0))));
-        assertThatThrownBy(() -> write(stored, swapped)).hasMessageContaining("could also be a move");
+        assertThat(write(stored, swapped)).doesNotContain("\"x\"");
     }
 
     @Test
     void objectWhoseFieldsAllDifferIsReplaced() {
         String card = "{'card':{'cardId':'1','holder':'Ann','pin':1234}}";
-        assertThatThrownBy(() -> write(card, new Wallet(new Card("2", "Bob")))).hasMessageContainingAll("[pin]",
-                "state.card was replaced");
+        assertThat(write(card, new Wallet(new Card("2", "Bob")))).doesNotContain("pin");
         assertThat(write(card, new Wallet(new Card("1", "Anne")))).contains("\"pin\":1234");
         String answer = "{'answer':{'number':1,'text':'Hello','x':1}}";
-        assertThatThrownBy(() -> write(answer, new Quiz(new Answer(2, ""))))
-            .hasMessageContaining("state.answer was replaced");
+        assertThat(write(answer, new Quiz(new Answer(2, "")))).doesNotContain("\"x\"");
         assertThat(write(answer, new Quiz(new Answer(2, "Hello")))).contains("\"x\":1");
         assertThat(write("{'number':1,'text':'Hello','x':1}", new Answer(2, ""))).contains("\"x\":1");
     }
@@ -170,8 +171,7 @@ class UnknownFieldsTest {
     @Test
     void fieldThatStaysNullDoesNotHideAReplacement() {
         String stored = "{'pass':{'number':'1','holder':'Ann','note':null,'pin':1234}}";
-        assertThatThrownBy(() -> write(stored, new Gate(new Pass("2", "Bob", null))))
-            .hasMessageContaining("state.pass was replaced");
+        assertThat(write(stored, new Gate(new Pass("2", "Bob", null)))).doesNotContain("pin");
         assertThat(write(stored, new Gate(new Pass("1", "Anne", "renamed")))).contains("\"pin\":1234");
         String sparse = "{'pass':{'number':'1','holder':null,'note':null,'pin':1234}}";
         assertThat(write(sparse, new Gate(new Pass("2", "Ann", null)))).contains("\"pin\":1234");
@@ -193,34 +193,54 @@ class UnknownFieldsTest {
     }
 
     @Test
-    void moveThatCouldBeACopyAndAChangeIsRejected() {
+    void moveThatCouldBeACopyAndAChangeDeletesTheFields() {
         Order next = new Order(new Address("B", "Kiel", "DE"), new Address("A", "Bonn", "DE"));
-        assertThatThrownBy(() -> write("{'billing':" + BONN + ",'shipping':null}", next))
-            .hasMessageContaining("state.billing was copied");
+        assertThat(write("{'billing':" + BONN + ",'shipping':null}", next)).doesNotContain("\"x\"");
     }
 
     @Test
-    void swapOfObjectsOrOfTheirPartsIsRejectedOnlyIfTheResultsDiffer() {
+    void mapValuesCanSwapTheirParts() {
         String stored = "{'all':{'a':{'billing':" + BONN + ",'shipping':null,'y':1},'b':{'billing':" + KIEL
                 + ",'shipping':null,'y':2}}}";
         Orders swapped = new Orders(Map.of("a", new Order(new Address("B", "Kiel", "DE"), null), "b",
                 new Order(new Address("A", "Bonn", "DE"), null)));
-        assertThatThrownBy(() -> write(stored, swapped)).hasMessageContaining("could also be a move");
+        assertThat(write(stored, swapped).replace('"', '\'')).contains(KIEL + ",'shipping':null,'y':1",
+                BONN + ",'shipping':null,'y':2");
         assertThat(write(stored.replace("'y':2", "'y':1"), swapped).replace('"', '\'')).contains(BONN, KIEL);
     }
 
     @Test
     void typeIdIsNotAField() {
-        assertThatThrownBy(
-                () -> write("{'pets':{'a':{'kind':'fish','v':1,'w':1,'x':1}}}", new Home(Map.of("a", new Fish(2, 2)))))
-            .hasMessageContaining("state.pets.a was replaced");
+        assertThat(write("{'pet':{'kind':'fish','v':1,'w':1,'x':1}}", new Bowl(new Fish(2, 2))))
+            .doesNotContain("\"x\"");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void replacementIsStoredWithOneWarning(CapturedOutput output) {
+        StateCodec codec = codec();
+        byte[] stored = "{\"position\":{\"lat\":1,\"lon\":2,\"altitude\":3}}".getBytes(UTF_8);
+        codec.keepUnknownFields(KEY, stored, "{\"position\":null}".getBytes(UTF_8), Vehicle.class);
+        assertThat(output).doesNotContain("altitude");
+        for (int lat = 5; lat < 8; lat++) {
+            byte[] next = codec.write(KEY, new Vehicle(new Position(lat, 9)), Vehicle.class);
+            assertThat(codec.keepUnknownFields(KEY, stored, next, Vehicle.class)).isEqualTo(next);
+        }
+        assertThat(output).containsOnlyOnce("state.position=[altitude]");
+    }
+
+    @Test
+    void mapValueKeepsItsFieldsEvenIfTheObjectAroundTheMapIsReplaced() {
+        assertThat(write("{'fleet':{'moves':1,'y':1,'all':{'a':{'lat':1,'lon':2,'x':3}}}}",
+                new Depot(new Fleet(2, Map.of("a", new Position(5, 6))))))
+            .contains("\"lon\":6,\"x\":3")
+            .doesNotContain("\"y\"");
     }
 
     @Test
     void equalPartOfAnotherObjectDoesNotInheritFields() {
         String stored = "{'all':[{'id':1,'tags':[],'item':{'v':0,'x':1}}]}";
-        assertThatThrownBy(() -> write(stored, new Users(List.of(new User(2, Set.of(), new Item(0))))))
-            .hasMessageContaining("state.all[0] was changed or replaced");
+        assertThat(write(stored, new Users(List.of(new User(2, Set.of(), new Item(0)))))).doesNotContain("\"x\"");
         assertThat(write(stored, new Users(List.of(new User(1, Set.of(5), new Item(0)))))).contains("\"x\":1");
     }
 
@@ -249,20 +269,20 @@ class UnknownFieldsTest {
     @Test
     void objectWithAnotherIdDoesNotInheritFields() {
         String stored = "{'all':{'a':{'id':1,'status':'OPEN','x':1}}}";
-        assertThatThrownBy(() -> write(stored, new Tickets(Map.of("a", new Ticket(2, "SHUT")))))
-            .hasMessageContaining("another id");
+        assertThat(write(stored, new Tickets(Map.of("a", new Ticket(2, "SHUT"))))).doesNotContain("\"x\"");
         assertThat(write("{'id':1,'status':'OPEN','x':1}", new Ticket(2, "OPEN"))).contains("\"x\":1");
-        assertThatThrownBy(
-                () -> write("{'all':{'a':{'id':1,'status':'OPEN','x':1},'b':{'id':2,'status':'OPEN','x':1}}}",
-                        new Tickets(Map.of("a", new Ticket(2, "OPEN")))))
-            .hasMessageContaining("state.all.a was replaced");
+        assertThat(write("{'all':{'a':{'id':1,'status':'OPEN','x':1},'b':{'id':2,'status':'OPEN','x':1}}}",
+                new Tickets(Map.of("a", new Ticket(2, "OPEN")))))
+            .containsOnlyOnce("\"x\"")
+            .contains("\"id\":2,\"status\":\"OPEN\",\"x\":1");
     }
 
     @Test
-    void elementThatChangesWhichFieldsItOmitsIsRejected() {
-        assertThatThrownBy(() -> write("{'all':[{'n':0,'open':0,'closed':0,'x':0},{'n':1,'open':1,'x':1}]}",
+    void elementThatChangesWhichFieldsItOmitsIsReplaced() {
+        assertThat(write("{'all':[{'n':0,'open':0,'closed':0,'x':0},{'n':1,'open':1,'x':1}]}",
                 new Phases(List.of(new Phase(0, 0, 0), new Phase(1, null, 1)))))
-            .hasMessageContaining("changed or replaced");
+            .containsOnlyOnce("\"x\"")
+            .contains("\"closed\":0,\"x\":0");
     }
 
     @Test
@@ -274,11 +294,11 @@ class UnknownFieldsTest {
     void unknownFieldsDoNotMoveToAnotherSubtype() {
         String cat = "{'kind':'cat','v':1,'x':1}";
         assertThat(write("{'pets':{'a':" + cat + "}}", new Home(Map.of("a", new Cat(2))))).contains("\"x\":1");
-        assertThatThrownBy(() -> write("{'pets':{'a':" + cat + ",'b':{'kind':'dog','v':5,'x':2}}}",
+        assertThat(write("{'pets':{'a':" + cat + ",'b':{'kind':'dog','v':5,'x':2}}}",
                 new Home(Map.of("a", new Dog(1), "b", new Dog(5)))))
-            .hasMessageContaining("another class");
-        assertThatThrownBy(() -> write("{'pet':" + cat + "}", new Basket(new Square(1))))
-            .hasMessageContaining("another class");
+            .containsOnlyOnce("\"x\"")
+            .contains("\"v\":5,\"x\":2");
+        assertThat(write("{'pet':" + cat + "}", new Basket(new Square(1)))).doesNotContain("\"x\"");
     }
 
     @Test
@@ -360,6 +380,21 @@ class UnknownFieldsTest {
             return new Item(value.v());
         }
 
+    }
+
+    record Position(int lat, int lon) {
+    }
+
+    record Vehicle(@Nullable Position position) {
+    }
+
+    record Fleet(int moves, Map<String, Position> all) {
+    }
+
+    record Depot(Fleet fleet) {
+    }
+
+    record Bowl(Pet pet) {
     }
 
     record Item(int v) {
