@@ -135,8 +135,7 @@ public final class ActingClaim {
         return new StateLoader(new StateClaim(this.spec.key(), this.startId, claim.epoch()),
                 new StateLoader.Request(type, this.host.types().stateType(type) != null,
                         this.host.types().retention(type) != null, this.resumed || claim.epoch() != this.start.epoch(),
-                        this.stoppedAt, this.host.supervisor().deletions().isCalled(this.spec.key()),
-                        claim.epoch() == this.start.epoch() && this.start.incarnation() > 1),
+                        this.stoppedAt, this.host.supervisor().deletions().isCalled(this.spec.key())),
                 this.host.checkpoints(), this.executionState, this::superseded);
     }
 

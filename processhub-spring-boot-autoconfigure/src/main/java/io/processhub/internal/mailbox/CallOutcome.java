@@ -9,7 +9,6 @@ import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.state.ChildState;
-import io.processhub.internal.state.StateJournal.Admission.Execute;
 import io.processhub.internal.transaction.CallTransaction;
 import io.processhub.internal.transaction.CallTransaction.Committed;
 import io.processhub.internal.transaction.UnitOfWork;
@@ -25,10 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param order what is stored with the result, or null without an idempotency key
  * @param expectsDeclared whether the caller receives business exceptions as they are
- * @param key the admission of the call's idempotency key, if it has one
  */
 record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.@Nullable Target target, ValueJson json,
-        @Nullable ListOrder order, boolean expectsDeclared, @Nullable MessageAttempt message, @Nullable Execute key) {
+        @Nullable ListOrder order, boolean expectsDeclared, @Nullable MessageAttempt message) {
 
     /** Begins the description of a failure that has left a commit. */
     private static final String AFTER_COMMIT = "the call failed after a commit: ";
@@ -56,17 +54,7 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
 
     CallResult returned(@Nullable Object value) {
         CallResult result = resultOf(value);
-        return this.gate.release(result, () -> {
-            this.unit.finish(encode(result));
-            confirmKey();
-        });
-    }
-
-    private void confirmKey() {
-        ChildState state = this.unit.child().state();
-        if (this.key != null && state != null) {
-            state.keys().confirmNew(this.key);
-        }
+        return this.gate.release(result, () -> this.unit.finish(encode(result)));
     }
 
     /** End the call with an exception, and append a note to its description. */
@@ -123,10 +111,6 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
         String cause = result.failure().text();
         return this.gate.release(result, () -> {
             this.unit.fail(encode(result), result.failure().exception() != null, cause);
-            // The other reasons are not the method's reply, and leave the outcome open.
-            if (result.failure().reason() == Reason.CHILD_THREW) {
-                confirmKey();
-            }
             CallTransaction.Progress progress = this.unit.transaction().progress();
             if (this.message != null && progress != CallTransaction.Progress.NONE) {
                 this.message.end((progress == CallTransaction.Progress.COMPLETE) ? MessageAttempt.Verdict.DONE

@@ -107,10 +107,8 @@ public final class ReplyGate {
             return result;
         }
         catch (ChildStateException ex) {
-            ChildState state = child().state();
-            boolean continues = state != null && state.isWritable();
             return CallResult.Failed.of(Reason.CHILD_STOPPED,
-                    ex.getMessage() + (continues ? "." : ". The child restarts from its stored state."));
+                    ex.getMessage() + ". The child restarts from its stored state.");
         }
     }
 
@@ -140,7 +138,7 @@ public final class ReplyGate {
                 : current.begin(call.method().isEmpty() ? "receive" : call.method(), methods.isConcurrent(), trigger);
         CallOutcome outcome = new CallOutcome(unit, this, call.method(), target, call.args().json(),
                 (key != null) ? arguments.order() : null, call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY),
-                message, (trigger instanceof Trigger.Key keyed) ? keyed.call() : null);
+                message);
         if (this.pipelined) {
             unit.pipeline(nextCall);
         }

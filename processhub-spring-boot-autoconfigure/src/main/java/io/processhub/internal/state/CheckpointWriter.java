@@ -23,7 +23,6 @@ import io.processhub.internal.store.StateCopy;
 import io.processhub.internal.store.StateRow;
 import io.processhub.internal.store.StateStore;
 import io.processhub.internal.time.RunningClock;
-import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,11 +119,6 @@ public final class CheckpointWriter {
     /** Return the last version that the store has confirmed. */
     long writtenVersion() {
         return this.writtenVersion;
-    }
-
-    /** Return the lowest version that has not been sent to the store. */
-    synchronized long nextVersion() {
-        return this.version + 1;
     }
 
     StateClaim claim() {

@@ -17,7 +17,6 @@ import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.runtime.StoreWait;
-import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.ReplicatedStateStore;
@@ -62,13 +61,6 @@ public final class ChildState {
     /** The version at which the state was loaded if it was empty, or else -1. */
     private final long emptyVersion;
 
-    /**
-     * The version after which the {@link KeyFilter} may be used. It never may after a
-     * restart under the same claim, because a restored row of the earlier instance could
-     * meet the condition of this one's writes.
-     */
-    private final long filterAfter;
-
     /** Created for the first call with an idempotency key. */
     private @Nullable KeyAdmission keys;
 
@@ -108,7 +100,7 @@ public final class ChildState {
     }
 
     ChildState(StateClaim claim, HubStores.Opened opened, Checkpoints checkpoints, StateOwner owner,
-            LongConsumer restart, boolean forRepair, boolean restarted) {
+            LongConsumer restart, boolean forRepair) {
         this.claim = claim;
         this.store = opened.store();
         this.checkpoints = checkpoints;
@@ -123,7 +115,6 @@ public final class ChildState {
         this.journal = new StateJournal(forRepair ? StateEnvelope.salvage(stored).encode() : stored,
                 (database != null && this.row != null) ? database.keyRetention() : null);
         this.emptyVersion = this.journal.isEmpty() ? opened.entry().version() : -1;
-        this.filterAfter = restarted ? Long.MAX_VALUE : opened.entry().version();
         this.size = this.journal.size();
         checkpoints.memory().resize(0, footprint());
     }
@@ -178,36 +169,10 @@ public final class ChildState {
 
     public KeyAdmission keys() {
         synchronized (this.writer) {
-            KeyAdmission admission = Objects.requireNonNullElseGet(this.keys,
-                    () -> new KeyAdmission(this, this.filterAfter));
+            KeyAdmission admission = Objects.requireNonNullElseGet(this.keys, () -> new KeyAdmission(this));
             this.keys = admission;
             return admission;
         }
-    }
-
-    /** Return the condition that the row is as this instance knows it. */
-    ConditionalEntityStore.Expected expectedRow() {
-        return Objects.requireNonNull(this.row).ownedUnder(this.claim.epoch(), this.writer.writtenVersion());
-    }
-
-    void invalidateKeyFilter() {
-        synchronized (this.writer) {
-            if (this.keys != null) {
-                this.keys.filter().invalidate();
-            }
-        }
-    }
-
-    /** Add keys to the filter before their write, whose outcome may stay unknown. */
-    private Attachments noteKeys(Attachments attachments) {
-        if (!attachments.receipts().isEmpty()) {
-            keys().filter().add(attachments.receipts().keySet());
-        }
-        return attachments;
-    }
-
-    private long measure() {
-        return this.journal.size() + ((this.keys != null) ? this.keys.filter().bytes() : 0);
     }
 
     private void keysStored(long count) {
@@ -239,8 +204,8 @@ public final class ChildState {
         synchronized (this.writer) {
             byte[] bytes = change.apply(this.journal);
             if (bytes != null) {
-                resize(measure());
-                this.writer.attach(noteKeys(this.journal.takeAttachments()));
+                resize(this.journal.size());
+                this.writer.attach(this.journal.takeAttachments());
                 this.writer.put(bytes);
             }
         }
@@ -300,8 +265,8 @@ public final class ChildState {
             if (bytes == null) {
                 return false;
             }
-            resize(measure());
-            this.writer.attach(noteKeys(this.journal.takeAttachments()));
+            resize(this.journal.size());
+            this.writer.attach(this.journal.takeAttachments());
             this.flushedKeys = this.journal.keyCount();
             return this.writer.putForConfirmation(bytes, inline);
         }
@@ -383,13 +348,14 @@ public final class ChildState {
         requireWritable();
         confirm();
         if (changes.isEmpty()) {
-            return transaction.lock(own.key(), expectedRow()) ? (_) -> {
-            } : null;
+            return transaction.lock(own.key(), own.ownedUnder(this.claim.epoch(), this.writer.writtenVersion()))
+                    ? (_) -> {
+                    } : null;
         }
         StateJournal.Write content = read((current) -> current.preview(changes));
         ConditionalEntityStore.Replace write = own.write(this.claim.epoch(), this.writer.writtenVersion(),
                 this.writer.reserveVersion(), content.bytes());
-        return !transaction.write(new TransactionalStore.Commit(key(), write, noteKeys(content.attachments()))) ? null
+        return !transaction.write(new TransactionalStore.Commit(key(), write, content.attachments())) ? null
                 : (committed) -> {
                     if (!committed) {
                         revoke(write);
@@ -398,7 +364,7 @@ public final class ChildState {
                     own.committed(write);
                     synchronized (this.writer) {
                         this.journal.applyWritten(changes);
-                        resize(measure());
+                        resize(this.journal.size());
                         keysStored(this.journal.keyCount());
                         this.writer.committed(write.entry().version(), content.bytes());
                         setAccess(changes.deleted() ? Access.CLOSED : this.access);

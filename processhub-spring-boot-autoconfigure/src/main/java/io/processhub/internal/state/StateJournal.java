@@ -116,18 +116,8 @@ public final class StateJournal {
     /** What to do with a call that has an idempotency key. */
     public sealed interface Admission {
 
-        /**
-         * Execute the call, then pass this value to {@link StateJournal#finish}.
-         *
-         * @param requiredVersion the first version whose write shows that the key was
-         * new, or 0 if a lookup has shown that
-         */
-        record Execute(UUID key, long changesBefore, Receipt receipt, long requiredVersion) implements Admission {
-
-            Execute requiring(long version) {
-                return new Execute(this.key, this.changesBefore, this.receipt, version);
-            }
-
+        /** Execute the call, then pass this value to {@link StateJournal#finish}. */
+        record Execute(UUID key, long changesBefore, Receipt receipt) implements Admission {
         }
 
         /** The key has been used with other arguments. */
@@ -429,7 +419,7 @@ public final class StateJournal {
         }
         this.running = LazyCollections.with(this.running, key);
         this.cutShort = LazyCollections.without(this.cutShort, key);
-        return new Admission.Execute(key, this.changes, begun, 0);
+        return new Admission.Execute(key, this.changes, begun);
     }
 
     /** Record that a transactional call has ended. */

@@ -55,10 +55,9 @@ public final class StateLoader {
      * @param resumed whether it has run before, so that a state is expected
      * @param stoppedAt when it was last stopped, or 0
      * @param called whether a call has activated it
-     * @param restarted whether an earlier instance has had the same epoch
      */
     public record Request(String type, boolean transactional, boolean stampsWrites, boolean resumed, long stoppedAt,
-            boolean called, boolean restarted) {
+            boolean called) {
     }
 
     /**
@@ -145,8 +144,7 @@ public final class StateLoader {
         if (entry.discarded()) {
             this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.CONFLICT);
         }
-        state = new ChildState(this.claim, opened, this.checkpoints, this.owner, this.superseded, forRepair,
-                this.request.restarted());
+        state = new ChildState(this.claim, opened, this.checkpoints, this.owner, this.superseded, forRepair);
         if (this.request.stampsWrites() && state.row() == null) {
             state.change((journal) -> journal.stampWrites(this.checkpoints.entities().clock()::millis));
         }
@@ -203,9 +201,6 @@ public final class StateLoader {
     public CompletionStage<?> verify() {
         reportLoss();
         ChildState state = this.loaded;
-        if (state != null) {
-            state.invalidateKeyFilter();
-        }
         return (state != null && state.isWritable() && this.owner.isActive()) ? state.writer().verify()
                 : CompletableFuture.allOf();
     }

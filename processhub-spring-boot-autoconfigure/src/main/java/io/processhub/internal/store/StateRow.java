@@ -144,19 +144,6 @@ public record StateRow(StateRows rows, ChildKey child, ChildKey key, boolean pla
         this.rows.confirmed(this.key, StateRows.stateOf(write.entry()), true);
     }
 
-    /** Return whether the row meets a condition, without blocking. */
-    public CompletableFuture<Boolean> meets(Expected expected) {
-        return this.rows.meets(this.key, expected);
-    }
-
-    /**
-     * Read some of the stored idempotency keys, without blocking. The result is
-     * {@code null} unless the row meets the condition.
-     */
-    public CompletableFuture<@Nullable List<UUID>> listKeys(Expected expected, int limit) {
-        return this.rows.listKeys(new TransactionalStore.KeyListing(this.key, expected, limit));
-    }
-
     /** Look up an idempotency key under each of its possible IDs, without blocking. */
     public CompletableFuture<@Nullable Receipt> findKey(List<UUID> ids) {
         return this.rows.findKey(ids.stream().map((id) -> new KeyId(this.key, id)).toList());

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -26,7 +25,6 @@ import io.processhub.internal.store.ConditionalEntityStore.Write;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.TransactionalStore.Commit;
 import io.processhub.internal.store.TransactionalStore.KeyId;
-import io.processhub.internal.store.TransactionalStore.KeyListing;
 import io.processhub.runtime.EntityStore;
 import io.processhub.runtime.EntityStore.Entry;
 import io.processhub.runtime.StoredState;
@@ -62,8 +60,6 @@ public final class StateRows {
     private final StateQueue<Request, StoredState> openings;
 
     private final StateQueue<Lookup, Receipt> lookups = StateQueue.blocking(this::batchDelay, this::findKeys);
-
-    private final StateQueue<KeyListing, List<UUID>> listings = StateQueue.blocking(this::batchDelay, this::readKeys);
 
     private final StateQueue<StateQueue.Command, Entry> existenceChecks = StateQueue.blocking(this::batchDelay,
             this::readVersions);
@@ -134,12 +130,6 @@ public final class StateRows {
     /** Return whether a row is known to exist, without waiting for any commit. */
     CompletableFuture<Boolean> exists(ChildKey row) {
         return this.existenceChecks.send(() -> row).thenApply(Objects::nonNull);
-    }
-
-    CompletableFuture<Boolean> meets(ChildKey row, Expected expected) {
-        return this.existenceChecks.send(() -> row)
-            .thenApply((entry) -> entry != null && entry.epoch() == expected.epoch()
-                    && entry.version() >= expected.minVersion() && entry.version() <= expected.maxVersion());
     }
 
     private Map<ChildKey, Entry> readVersions(List<StateQueue.Command> batch) {
@@ -222,14 +212,6 @@ public final class StateRows {
             .findFirst()
             .ifPresent((receipt) -> found.put(lookup.key(), receipt)));
         return found;
-    }
-
-    CompletableFuture<@Nullable List<UUID>> listKeys(KeyListing listing) {
-        return this.listings.send(listing);
-    }
-
-    private Map<ChildKey, List<UUID>> readKeys(List<KeyListing> batch) {
-        return Objects.requireNonNull(this.database).listKeys(batch);
     }
 
     /** Read a row without opening it. This method blocks. */

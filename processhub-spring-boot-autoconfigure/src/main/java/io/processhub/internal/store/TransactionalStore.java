@@ -47,12 +47,6 @@ public interface TransactionalStore {
     Map<KeyId, StateEnvelope.Receipt> findKeys(Collection<KeyId> keys);
 
     /**
-     * Return the keys of each row that meets its condition, including expired ones. A row
-     * and its keys are read in one statement.
-     */
-    Map<ChildKey, List<UUID>> listKeys(List<KeyListing> listings);
-
-    /**
      * Apply each commit atomically, sharing one transaction.
      * @return {@code false} if the condition of a commit did not hold; the other commits
      * may have been applied
@@ -112,17 +106,6 @@ public interface TransactionalStore {
     EntityCatalog catalog();
 
     ErasureStore erasure();
-
-    /** A request for up to a number of a row's idempotency keys. */
-    record KeyListing(ChildKey key, ConditionalEntityStore.Expected expected, int limit) implements StateQueue.Command {
-
-        /** Limits the keys that one batch returns. */
-        @Override
-        public int size() {
-            return 16 * this.limit;
-        }
-
-    }
 
     /** Return those rows that have idempotency keys. */
     Set<ChildKey> findWithKeys(List<ChildKey> rows);

@@ -227,7 +227,7 @@ class LostLeaseTest {
         ExecutionState owner = new ExecutionState(this.lease, Thread.currentThread(), () -> {
         });
         return new StateLoader(new StateClaim(key, EntityKeys.START_ID, 1),
-                new StateLoader.Request("tally", false, false, false, 0, false, true), this.checkpoints, owner, (_) -> {
+                new StateLoader.Request("tally", false, false, false, 0, false), this.checkpoints, owner, (_) -> {
                 });
     }
 

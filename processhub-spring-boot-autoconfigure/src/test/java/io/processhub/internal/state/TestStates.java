@@ -41,9 +41,9 @@ public final class TestStates {
             LeaseDeadline lease) throws InterruptedException {
         ExecutionState owner = new ExecutionState(lease, Thread.currentThread(), () -> {
         });
-        StateLoader.Request request = new StateLoader.Request("counter", false, false, false, 0, false, false);
-        StateLoader loader = new StateLoader(claim, request, checkpoints, owner, (_) -> {
-        });
+        StateLoader loader = new StateLoader(claim, new StateLoader.Request("counter", false, false, false, 0, false),
+                checkpoints, owner, (_) -> {
+                });
         HandoverBinding binding = new HandoverBinding(
                 new StateBinding.Child("hub", claim.key(), "counter", checkpoints, new RepeatedFailures(), () -> {
                 }), loader.load(false), bean, owner);

@@ -5,14 +5,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,10 +18,8 @@ import java.util.stream.LongStream;
 import javax.net.SocketFactory;
 
 import io.processhub.CallOptions;
-import io.processhub.ChildContext;
+import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
-import io.processhub.Handover;
-import io.processhub.HubProcess;
 import io.processhub.ProcessHubException;
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
@@ -55,8 +50,6 @@ class TransactionCostClusterTest {
 
     private static final ThreadLocal<Integer> requests = ThreadLocal.withInitial(() -> 0);
 
-    private static final AtomicInteger keyRequests = new AtomicInteger();
-
     private static PostgresServer server;
 
     private static JdbcTemplate admin;
@@ -70,7 +63,7 @@ class TransactionCostClusterTest {
         admin.execute(
                 "create role limited login superuser; alter role limited set idle_in_transaction_session_timeout = '2s'");
         limited = new AccountCluster(server.url().replace("user=test", "user=limited") + OBSERVED,
-                List.of(Accounts.class, Tally.class), "processhub.durability.time-limit=3s");
+                 "processhub.durability.time-limit=3s");
     }
 
     @AfterAll
@@ -129,32 +122,32 @@ class TransactionCostClusterTest {
         return transactional ? account.keyed(key).transactional(script) : account.keyed(key).plain(script);
     }
 
-    /** Return how many round trips read or write keys during a call with a new one. */
-    private static int keyRoundTrips(Handle account, boolean transactional) throws Refused {
-        int before = keyRequests.get();
-        call(account, UUID.randomUUID().toString(), transactional, script((a) -> a.add(0)));
-        return keyRequests.get() - before;
-    }
-
-    private static void awaitCallWithoutLookup(Handle account, boolean transactional) {
-        await().pollInterval(Duration.ofMillis(1)).until(() -> keyRoundTrips(account, transactional) == 1);
-    }
-
-    @ParameterizedTest
-    @CsvSource({ "durable, false", "durable, true", "ordinary, true" })
-    void newKeyAddsNoRoundTripAndStoredKeyIsStillFound(String type, boolean transactional) throws Refused {
-        Handle account = limited.create(type);
-        assertThat(keyRoundTrips(account, transactional)).isGreaterThan(1);
-        String adding = script((a) -> a.add(1));
-        for (int round = 1; round <= 2; round++) {
-            awaitCallWithoutLookup(account, transactional);
-            // The second instance receives the first one's keys again, and new ones.
-            for (long key = 1; key <= 5L * round; key++) {
-                assertThat(call(account, "k" + key, transactional, adding)).isEqualTo(key);
-            }
-            assertThat(call(account, "k1", transactional, adding)).isOne();
-            account.move();
+    /** The hub retries such a call, which would repeat its external effects. */
+    @Test
+    void keyedCallIsNotExecutedWhileItsKeyCannotBeLookedUp() throws Exception {
+        Handle account = limited.create("durable");
+        for (int i = 0; i < 30; i++) {
+            account.keyed("earlier-" + i).plain(script((a) -> a.add(0)));
         }
+        AtomicInteger charges = new AtomicInteger();
+        String charging = script((a) -> {
+            charges.incrementAndGet();
+            a.add(1);
+        });
+        Accounts.Account impatient = limited.hub().entity(Accounts.Account.class, account.entityId(),
+                CallOptions.idempotent("charge").withEntityType("durable").withTimeout(Duration.ofSeconds(1)));
+
+        admin.execute("alter table PROCESSHUB_KEY rename column reply to unavailable");
+        try {
+            assertThatThrownBy(() -> impatient.plain(charging)).isInstanceOf(ChildCallException.class);
+            assertThat(charges).hasValue(0);
+        }
+        finally {
+            admin.execute("alter table PROCESSHUB_KEY rename column unavailable to reply");
+        }
+
+        assertThat(account.keyed("charge").plain(charging)).isOne();
+        assertThat(charges).hasValue(1);
     }
 
     /**
@@ -192,7 +185,7 @@ class TransactionCostClusterTest {
         assertThat(call(account, "repeated", transactional, booking)).isEqualTo(101);
         Runnable restoreKey = backUp(account);
         loseKey.run();
-        awaitCallWithoutLookup(account, transactional);
+        call(account, "other", transactional, script((a) -> a.add(0)));
         amount.set(2);
 
         restoreKey.run();
@@ -202,76 +195,10 @@ class TransactionCostClusterTest {
         assertThat(account.rows()).doesNotContain(2L);
     }
 
-    @Test
-    void failureWithoutALookupReachesTheCallerAndLeavesTheKeyUnused() throws Refused {
-        Handle account = limited.create("durable");
-        awaitCallWithoutLookup(account, false);
-        AtomicBoolean first = new AtomicBoolean(true);
-        String failingOnce = script((a) -> {
-            if (first.getAndSet(false)) {
-                throw new IllegalStateException("Not yet");
-            }
-            a.add(1);
-        });
-        assertThatThrownBy(() -> account.keyed("k").plain(failingOnce)).hasMessageContaining("Not yet");
-        assertThat(account.keyed("k").plain(failingOnce)).isOne();
-        awaitCallWithoutLookup(account, false);
-    }
-
-    @Test
-    void childKeepsRunningIfItsNewKeyCannotBeChecked() throws Exception {
-        Handle account = limited.create("durable");
-        awaitCallWithoutLookup(account, false);
-        List<Accounts.Bean> attempts = new CopyOnWriteArrayList<>();
-        String writingNothing = script((a) -> {
-            if (attempts.isEmpty()) {
-                admin.execute("alter table PROCESSHUB_ENTITY rename column version to unreadable");
-            }
-            attempts.add(a);
-            throw new IllegalStateException("Not yet");
-        });
-        FutureTask<Long> reply = new FutureTask<>(() -> account.keyed("k").plain(writingNothing));
-        Thread.startVirtualThread(reply);
-        try {
-            await().until(() -> attempts.size() > 1 || attempts.stream().anyMatch((a) -> !a.child().isActive()));
-        }
-        finally {
-            admin.execute("alter table PROCESSHUB_ENTITY rename column unreadable to version");
-        }
-        assertThatThrownBy(reply::get).hasMessageContaining("Not yet");
-        assertThat(attempts).containsOnly(instanceOf(account));
-    }
-
-    private static Accounts.Bean instanceOf(Handle account) throws Refused {
-        CompletableFuture<Accounts.Bean> instance = new CompletableFuture<>();
-        account.call().plain(script(instance::complete));
-        return instance.join();
-    }
-
-    @Test
-    void instanceThatRestartsUnderTheSameEpochLooksUpEveryKey() throws Refused {
-        Handle account = limited.create("durable");
-        awaitCallWithoutLookup(account, false);
-        String adding = script((a) -> a.add(1));
-        assertThat(call(account, "k", false, adding)).isOne();
-        Accounts.Bean first = instanceOf(account);
-        long epoch = first.child().epoch();
-
-        limited.hub().restart(account.id());
-
-        await().ignoreExceptions().until(() -> !instanceOf(account).equals(first));
-        assertThat(instanceOf(account).child().epoch()).isEqualTo(epoch);
-        for (int i = 0; i < 10; i++) {
-            assertThat(keyRoundTrips(account, false)).isGreaterThan(1);
-        }
-        assertThat(call(account, "k", false, adding)).isOne();
-    }
-
     @ParameterizedTest
     @CsvSource({ "false", "true" })
-    void callWithoutALookupDeletesItsEntityOnce(boolean transactional) throws Refused {
+    void keyedCallDeletesItsEntityOnce(boolean transactional) throws Refused {
         Handle account = limited.create("durable");
-        awaitCallWithoutLookup(account, transactional);
         CallOptions options = CallOptions.defaults().withEntityType("durable");
         AtomicInteger runs = new AtomicInteger();
         call(account, "k", transactional, script((a) -> {
@@ -280,27 +207,6 @@ class TransactionCostClusterTest {
         }));
         assertThat(runs).hasValue(1);
         account.awaitState();
-    }
-
-    @Test
-    void handoverFindsKeysThatItHasAdmittedWithoutALookup() {
-        await().pollInterval(Duration.ofMillis(1)).until(() -> {
-            int before = keyRequests.get();
-            tally(UUID.randomUUID().toString()).add(0, true);
-            return keyRequests.get() - before == 1;
-        });
-        for (int round = 0; round < 3; round++) {
-            assertThat(tally("saved").add(1, true)).isOne();
-            assertThat(tally("unsaved").add(1, false)).isEqualTo(2);
-            if (round == 1) {
-                limited.hub().stop("@entity/tally/a").join().orThrow();
-            }
-        }
-    }
-
-    private static TallyApi tally(String key) {
-        CallOptions options = CallOptions.idempotent(key).withTimeout(TestApplications.LONG);
-        return limited.hub().entity(TallyApi.class, "a", options);
     }
 
     @Test
@@ -358,10 +264,6 @@ class TransactionCostClusterTest {
                         @Override
                         public void write(byte[] bytes, int offset, int length) throws IOException {
                             requests.set(requests.get() + 1);
-                            String request = new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
-                            if (request.contains("PROCESSHUB_KEY")) {
-                                keyRequests.incrementAndGet();
-                            }
                             this.out.write(bytes, offset, length);
                         }
                     };
@@ -387,44 +289,6 @@ class TransactionCostClusterTest {
         @Override
         public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) {
             throw new UnsupportedOperationException();
-        }
-
-    }
-
-    interface TallyApi {
-
-        long add(long amount, boolean save);
-
-    }
-
-    @HubProcess(value = "tally", idleTimeout = "1000h")
-    static class Tally implements TallyApi, Handover<Long> {
-
-        private final ChildContext<Void> child;
-
-        private long sum;
-
-        Tally(ChildContext<Void> child) {
-            this.child = child;
-        }
-
-        @Override
-        public long add(long amount, boolean save) {
-            this.sum += amount;
-            if (save) {
-                this.child.save(this.sum);
-            }
-            return this.sum;
-        }
-
-        @Override
-        public Long exportState() {
-            return this.sum;
-        }
-
-        @Override
-        public void importState(Long state) {
-            this.sum = state;
         }
 
     }

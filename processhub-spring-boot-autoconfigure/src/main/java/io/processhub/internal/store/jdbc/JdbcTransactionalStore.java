@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -188,11 +187,6 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public Map<KeyId, Receipt> findKeys(Collection<KeyId> wanted) {
         return this.executor.execute((session) -> this.keys.find(session, wanted, this.settings.clock().millis()));
-    }
-
-    @Override
-    public Map<ChildKey, List<UUID>> listKeys(List<KeyListing> listings) {
-        return this.executor.execute((session) -> this.keys.list(session, this.entities, listings));
     }
 
     @Override

@@ -3,11 +3,9 @@ package io.processhub.internal.store.jdbc;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,10 +20,8 @@ import io.processhub.internal.size.Size;
 import io.processhub.internal.store.RollbackDetector;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.TransactionalStore.KeyId;
-import io.processhub.internal.store.TransactionalStore.KeyListing;
 import io.processhub.internal.store.jdbc.dialect.CombinedStatements;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
-import io.processhub.internal.store.jdbc.dialect.EntityTable;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
 
@@ -70,42 +66,6 @@ record KeyTable(String table, String hubId, Duration retention) {
                     .map((key) -> List.of(id(key.getKey()), this.hubId, key.getValue().arguments(),
                             Sql.nullable(key.getValue().reply(), Types.VARBINARY), key.getValue().receivedAt()))
                     .toList());
-    }
-
-    Map<ChildKey, List<UUID>> list(SqlSession session, EntityTable entities, List<KeyListing> listings)
-            throws SQLException {
-        Map<ChildKey, List<UUID>> found = new HashMap<>();
-        for (List<KeyListing> part : session.split(listings, KeyListing::size)) {
-            List<List<UUID>> keys = new ArrayList<>();
-            Sql sql = new Sql(session.dialect().byIndex());
-            for (int i = 0; i < part.size(); i++) {
-                KeyListing listing = part.get(i);
-                keys.add(new ArrayList<>());
-                // A result without an ID shows that the row meets its condition.
-                sql.add(((i > 0) ? " union all " : "") + "(select " + i + ", id from " + this.table)
-                    .add(whereChild(listing.key()))
-                    .add(" order by id" + session.dialect().limit(listing.limit()))
-                    .add(") union all (select " + i + ", null from " + entities.name())
-                    .add(entities.where(listing.key(), listing.expected()))
-                    .add(")");
-            }
-            session.query(sql, (row) -> {
-                int index = row.getInt(1);
-                String id = row.getString(2);
-                if (id == null) {
-                    found.put(part.get(index).key(), keys.get(index));
-                }
-                else {
-                    keys.get(index).add(keyOf(id));
-                }
-                return true;
-            });
-        }
-        return found;
-    }
-
-    private static UUID keyOf(String id) {
-        return new UUID(HexFormat.fromHexDigitsToLong(id, 32, 48), HexFormat.fromHexDigitsToLong(id, 48, 64));
     }
 
     private Sql whereChild(ChildKey row) {

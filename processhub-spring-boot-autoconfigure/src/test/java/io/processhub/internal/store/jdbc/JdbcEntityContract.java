@@ -34,7 +34,6 @@ import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.TransactionalStore.Commit;
 import io.processhub.internal.store.TransactionalStore.KeyId;
-import io.processhub.internal.store.TransactionalStore.KeyListing;
 import io.processhub.runtime.EntityStore;
 import io.processhub.runtime.EntityStore.Entry;
 import io.processhub.support.LongRun;
@@ -252,14 +251,6 @@ abstract class JdbcEntityContract extends EntityStoreContract {
             .doesNotContain(keys.getLast())
             .map(KeyId::row)
             .containsExactlyInAnyOrderElementsOf(due(store));
-
-        KeyListing written = new KeyListing(ChildKey.of("a"), new Expected(DUE.epoch(), 0, Long.MAX_VALUE), 1000);
-        KeyListing replaced = new KeyListing(ChildKey.of("b"), new Expected(-1, 0, Long.MAX_VALUE), 10);
-        KeyListing empty = new KeyListing(ChildKey.of("fenced"), new Expected(2, 0, 0), 10);
-        assertThat(transactions.listKeys(List.of(written, replaced, empty)))
-            .hasEntrySatisfying(written.key(), (listed) -> assertThat(listed).contains(keys.getFirst().key()))
-            .doesNotContainKey(replaced.key())
-            .containsEntry(empty.key(), List.of());
     }
 
 }

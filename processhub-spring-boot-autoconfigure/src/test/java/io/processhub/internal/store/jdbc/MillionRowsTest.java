@@ -25,7 +25,6 @@ import io.processhub.durability.JdbcStates;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore;
-import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Write;
 import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.EntityCatalog;
@@ -36,7 +35,6 @@ import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
-import io.processhub.internal.store.TransactionalStore.KeyListing;
 import io.processhub.internal.store.jdbc.dialect.EntityTable;
 import io.processhub.internal.store.jdbc.dialect.RowAddresses;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
@@ -207,8 +205,6 @@ class MillionRowsTest {
             store.messages().readLanes(List.of(new MessageStore.LaneRange(lane, 1_200_000, 65)));
             store.messages().pauses().fingerprint(1);
         });
-        operations.put("list the keys of a child",
-                () -> store.listKeys(List.of(new KeyListing(ChildKey.of("k1000001"), new Expected(1, 1, 1), 200))));
         operations.put("look up and purge keys", () -> {
             store.findKeys(List.of(new TransactionalStore.KeyId(ChildKey.of("k"), new UUID(1, 1))));
             store.purgeExpired();
