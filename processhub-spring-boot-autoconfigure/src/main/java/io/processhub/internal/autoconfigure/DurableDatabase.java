@@ -160,7 +160,7 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
                 throw ex;
             }
             log.warn(
-                    "Failed to upgrade the table of messages; the hub uses it unchanged. Run failure-*.sql from io/processhub/durability in the ProcessHub jar: {}",
+                    "Failed to upgrade the table of messages; the hub uses it unchanged. Run failure-*.sql (on MySQL and MariaDB, failure-mysql-v2.sql) from io/processhub/durability in the ProcessHub jar: {}",
                     FailureText.withRoot(ex));
         }
     }

@@ -80,7 +80,7 @@ final class MessageCleanup {
                 this.table.queue(Status.COMPENSATED)))) {
             this.warnedOfUnindexed = true;
             log.warn(
-                    "The deletion of an entity may have left its failed messages, because only the hub's latest {} dead and compensated ones are searched. Run failure-*.sql from io/processhub/durability in the ProcessHub jar, or use erase. This warning is not repeated.",
+                    "The deletion of an entity may have left its failed messages, because only the hub's latest {} dead and compensated ones are searched. Run failure-*.sql (on MySQL and MariaDB, failure-mysql-v2.sql) from io/processhub/durability in the ProcessHub jar, or use erase. This warning is not repeated.",
                     MessageTable.MAX_UNINDEXED);
         }
     }

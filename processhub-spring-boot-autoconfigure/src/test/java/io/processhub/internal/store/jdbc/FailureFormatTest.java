@@ -68,13 +68,14 @@ class FailureFormatTest {
     @Tag("long")
     void mariaDb(CapturedOutput log) {
         try (TestDatabase server = TestDatabase.mariaDb()) {
-            verify(server.database(), "mysql", log);
+            verify(server.database(), "mariadb", log);
         }
     }
 
     private static void verify(DataSource database, String vendor, CapturedOutput log) {
         TABLES.createForEntities(database);
-        new ResourceDatabasePopulator(new ClassPathResource("io/processhub/durability/transaction-" + vendor + ".sql"))
+        new ResourceDatabasePopulator(new ClassPathResource(
+                "io/processhub/durability/transaction-" + vendor.replace("mariadb", "mysql") + ".sql"))
             .execute(database);
         JdbcTransactionalStore store = new JdbcTransactionalStore(database, TABLES, "hub",
                 new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG, Duration.ofDays(1),
@@ -87,7 +88,9 @@ class FailureFormatTest {
         send(store, IntStream.range(0, 1001).mapToObj((i) -> message("later-" + i, "other", "other", Status.DEAD, 50)));
         deleteOwn(database, (JdbcMessageStore) store.messages());
         assertThat(log.getOut()).contains(INCOMPLETE, "failure-*.sql");
+        List<Long> tables = innoDbTables(database, vendor);
         TABLES.createForTransactions(database);
+        assertThat(innoDbTables(database, vendor)).as("a copied table has a new ID").isEqualTo(tables);
         Time.advance(Duration.ofSeconds(30));
         assertThat(store.messages().listTo(CHAT, Status.DEAD, 5)).extracting(StoredMessage::id)
             .containsExactly("foreign");
@@ -101,6 +104,17 @@ class FailureFormatTest {
         assertThat(store.messages().outlineDue(100, null, 1)).hasSize(1);
         store.messages().retryAt(failing.withNote("note"), 200, 1, "error");
         assertThat(store.messages().find("failing").attempts()).isOne();
+
+        // A run that was interrupted after the index is completed.
+        TABLES.createForTransactions(database);
+        assertThat(new JdbcTemplate(database).queryForList("select last_attempt from PROCESSHUB_MESSAGE")).isNotEmpty();
+    }
+
+    private static List<Long> innoDbTables(DataSource database, String vendor) {
+        String view = Map.of("mysql", "innodb_tables", "mariadb", "innodb_sys_tables").get(vendor);
+        return (view == null) ? List.of()
+                : new JdbcTemplate(database).queryForList("select table_id from information_schema." + view
+                        + " where name like concat(database(), '/%') order by name", Long.class);
     }
 
     private static void exercise(DataSource database, JdbcTransactionalStore store, @Nullable String note) {

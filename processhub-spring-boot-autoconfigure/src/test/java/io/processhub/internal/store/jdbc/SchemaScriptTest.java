@@ -30,7 +30,8 @@ class SchemaScriptTest {
         StringBuilder expected = new StringBuilder(
                 "-- Creates all ProcessHub tables, or adds what an earlier version lacks. It can be run repeatedly.\n");
         for (String part : List.of("schema", "arbiter", "member", "entity", "transaction", "failure")) {
-            Path file = RESOURCES.resolve("durability/" + part + "-" + vendor.replace("mariadb", "mysql") + ".sql");
+            String name = part + "-" + vendor.replace("mariadb", "mysql");
+            Path file = RESOURCES.resolve("durability/" + name.replace("failure-mysql", "failure-mysql-v2") + ".sql");
             expected.append('\n').append(Files.readString(file).replaceAll("-- Run .* first\\.\n", ""));
         }
         verify("schema/" + vendor + "/R__processhub.sql", expected.toString());

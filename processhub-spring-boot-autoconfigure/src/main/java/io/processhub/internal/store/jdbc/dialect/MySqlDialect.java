@@ -147,7 +147,8 @@ class MySqlDialect implements Dialect {
 
     @Override
     public String script(String part) {
-        return part + "-mysql.sql";
+        // The first version copies the table. Migration tools have recorded its checksum.
+        return part + (part.equals("failure") ? "-mysql-v2.sql" : "-mysql.sql");
     }
 
     /** A script has no error handler, and the connection is pooled. */
@@ -356,12 +357,16 @@ class MySqlDialect implements Dialect {
 
         private boolean idleLimited;
 
+        /** Whether the last request was a successful commit. */
+        private boolean committed;
+
         Session(Connection connection, Dialect dialect, Duration timeout, CommitGuard guard) {
             super(connection, dialect, timeout, guard);
         }
 
         @Override
         int execute(PreparedStatement statement, Sql sql, @Nullable RowReader<?> reader) throws SQLException {
+            this.committed = false;
             statement.setQueryTimeout(seconds(timeout()));
             return super.execute(statement, sql, reader);
         }
@@ -386,11 +391,22 @@ class MySqlDialect implements Dialect {
             responded();
         }
 
-        /** Unlike other drivers, these send each change of the auto-commit mode. */
+        @Override
+        public void commit() throws SQLException {
+            super.commit();
+            this.committed = true;
+        }
+
+        /**
+         * Unlike other drivers, these send each rollback and change of the auto-commit
+         * mode.
+         */
         @Override
         void endTransaction() throws SQLException {
-            connection().rollback();
-            responded();
+            if (!this.committed) {
+                connection().rollback();
+                responded();
+            }
             connection().setAutoCommit(true);
             responded();
         }
