@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.processhub.ChildCallException.Reason;
@@ -279,7 +280,7 @@ final class CallLane {
      * Remove the calls that have timed out, and return each with its failure. Only a call
      * that is still queued can be reported as not executed.
      */
-    synchronized Map<OutgoingCall, CallResult> expired(long now, boolean quorum) {
+    synchronized Map<OutgoingCall, CallResult> expired(long now, boolean quorum, Supplier<String> hint) {
         if (now - this.firstDeadline < 0 && !this.sent.isEmpty()) {
             return Map.of();
         }
@@ -287,12 +288,12 @@ final class CallLane {
         String text = quorum ? "timed out waiting for a response; the call was "
                 : "timed out while this member has no quorum; the call was ";
         this.sent.values()
-            .removeIf((call) -> call.isExpired(now) && expired.put(call, CallResult.Failed.of(Reason.TIMED_OUT,
-                    text + "sent to " + this.sentTo + "; it may have been executed or may still be")) == null);
+            .removeIf((call) -> call.isExpired(now) && expired.put(call, CallResult.Failed.of(Reason.TIMED_OUT, text
+                    + "sent to " + this.sentTo + "; it may have been executed or may still be" + hint.get())) == null);
         this.waiting.values()
             .removeIf((call) -> call.isExpired(now)
                     && expired.put(call, CallResult.Failed.notExecuted(quorum ? Reason.TIMED_OUT : Reason.NO_QUORUM,
-                            text + "not executed: " + this.holdReason)) == null);
+                            text + "not executed: " + this.holdReason + hint.get())) == null);
         if (this.sent.isEmpty()) {
             this.batchInFlight = 0;
         }

@@ -251,7 +251,7 @@ final class CallLanes implements CallReplies {
             lane.abandoned(now)
                 .forEach((call) -> call.fail(Reason.MEMBER_GONE,
                         "the member that received the call is down; the call may or may not have been executed"));
-            lane.expired(now, quorum).forEach(OutgoingCall::complete);
+            lane.expired(now, quorum, this.routes::timeoutHint).forEach(OutgoingCall::complete);
             sendReady(key, lane);
             release(key);
         });

@@ -22,6 +22,11 @@ public interface CallRoutes {
         return null;
     }
 
+    /** Return a likely cause to append to the message of a timeout, or an empty text. */
+    default String timeoutHint() {
+        return "";
+    }
+
     List<Member> members();
 
     boolean hasQuorum();

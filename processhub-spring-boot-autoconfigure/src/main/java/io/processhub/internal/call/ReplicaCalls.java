@@ -81,7 +81,8 @@ final class ReplicaCalls implements CallReplies {
         long now = Time.nanos();
         this.open.forEach((number, asked) -> {
             if (asked.call().isExpired(now)) {
-                fail(number, Reason.TIMED_OUT, "timed out waiting for a response from " + asked.member());
+                fail(number, Reason.TIMED_OUT,
+                        "timed out waiting for a response from " + asked.member() + this.routes.timeoutHint());
             }
             else if (!this.routes.isMember(asked.member())) {
                 fail(number, Reason.MEMBER_GONE,

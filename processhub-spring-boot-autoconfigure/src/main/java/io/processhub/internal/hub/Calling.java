@@ -17,6 +17,7 @@ import io.processhub.internal.progress.ProgressBoard;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.query.WatchNotifications;
 import io.processhub.internal.store.HubStores;
+import io.processhub.internal.store.TransactionalStore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,6 +114,13 @@ final class Calling implements CallRoutes {
         // A type that only other members define may be kept in memory.
         return (this.setup.types().definition(type) != null && stores.isDurable(type))
                 ? stores.findEncodingProblem(key.value()) : null;
+    }
+
+    @Override
+    public String timeoutHint() {
+        TransactionalStore database = this.setup.states().store().database();
+        return (database != null && database.batchDelay().isPositive())
+                ? "; the database currently takes " + database.latency().toMillis() + " ms per response" : "";
     }
 
     HubCalls calls() {

@@ -41,6 +41,9 @@ public interface TransactionalStore {
      */
     Duration batchDelay();
 
+    /** Return how long the database has recently taken to respond, or zero if unknown. */
+    Duration latency();
+
     Duration keyRetention();
 
     /** Return the keys that are stored and have not expired. */

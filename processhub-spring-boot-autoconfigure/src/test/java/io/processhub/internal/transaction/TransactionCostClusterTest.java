@@ -63,7 +63,7 @@ class TransactionCostClusterTest {
         admin.execute(
                 "create role limited login superuser; alter role limited set idle_in_transaction_session_timeout = '2s'");
         limited = new AccountCluster(server.url().replace("user=test", "user=limited") + OBSERVED,
-                 "processhub.durability.time-limit=3s");
+                "processhub.durability.time-limit=3s");
     }
 
     @AfterAll
@@ -134,8 +134,9 @@ class TransactionCostClusterTest {
             charges.incrementAndGet();
             a.add(1);
         });
-        Accounts.Account impatient = limited.hub().entity(Accounts.Account.class, account.entityId(),
-                CallOptions.idempotent("charge").withEntityType("durable").withTimeout(Duration.ofSeconds(1)));
+        Accounts.Account impatient = limited.hub()
+            .entity(Accounts.Account.class, account.entityId(),
+                    CallOptions.idempotent("charge").withEntityType("durable").withTimeout(Duration.ofSeconds(1)));
 
         admin.execute("alter table PROCESSHUB_KEY rename column reply to unavailable");
         try {

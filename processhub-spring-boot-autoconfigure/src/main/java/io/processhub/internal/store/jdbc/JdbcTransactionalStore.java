@@ -159,6 +159,11 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     }
 
     @Override
+    public Duration latency() {
+        return this.executor.latency();
+    }
+
+    @Override
     public Duration keyRetention() {
         return this.settings.keyRetention();
     }

@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import javax.sql.DataSource;
+
 import io.processhub.AlarmListener;
 import io.processhub.CallOptions;
 import io.processhub.ChildContext;
@@ -38,9 +40,12 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Every response of the database is late, and all work continues at a lower speed. */
@@ -85,9 +90,7 @@ class SlowDatabaseClusterTest {
     @CsvSource({ "50,1", "300,1", "600,1", "2000,1", "50,3", "300,3", "600,3", "1200,3", "2000,3" })
     void allWorkContinues(long millis, int members) {
         List<ProcessHubTemplate> hubs = this.cluster.startAll(members, Application.class);
-        // A join that is not complete would move entities later.
-        await().until(() -> hubs.stream()
-            .allMatch((hub) -> hub.quorum().required() == members && hub.members().stream().allMatch(Member::isUp)));
+        awaitJoined(hubs);
         call(hubs, 1);
         List<Long> before = sessions();
         int opened = this.endpoint.connections();
@@ -101,6 +104,11 @@ class SlowDatabaseClusterTest {
         await().until(() -> notified.containsAll(Set.of("alarm", "delayed")) && runs.get() > scheduled + 1);
 
         assertThat(activations).as("activations").doesNotHaveDuplicates();
+        CallOptions hasty = CallOptions.defaults().withTimeout(Duration.ofMillis(100));
+        if (millis >= 300) {
+            assertThatThrownBy(() -> hubs.getFirst().entity(TaskApi.class, "called0", hasty).increment())
+                .hasMessageContaining("the database currently takes");
+        }
         // Each member checks the database's name on a new connection every 10 s.
         assertThat(before).filteredOn((session) -> !sessions().contains(session))
             .as("closed sessions")
@@ -128,6 +136,59 @@ class SlowDatabaseClusterTest {
         await().until(() -> calls.stream().allMatch(CompletableFuture::isDone));
         assertThat(calls.stream().filter(CompletableFuture::isCompletedExceptionally).count()).as("failed calls")
             .isZero();
+    }
+
+    /**
+     * One second is the longest supported response time. A commit with a key takes eight
+     * round trips on MySQL, so the manual recommends a longer timeout there.
+     */
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({ "postgres,1,10", "postgres,3,10", "mysql,3,30" })
+    void noCallFailsAtOneSecond(String vendor, int members, int timeoutSeconds) throws IOException {
+        try (TestDatabase server = vendor.equals("mysql") ? TestDatabase.mySql() : TestDatabase.postgres();
+                DatabaseEndpoint slow = new DatabaseEndpoint(server.url());
+                TestApplications applications = TestApplications.withPreset(slow.url(),
+                        "processhub.durability.initialize-schema=always", "processhub.lease-duration=1s")) {
+            server.jdbc().execute("create table item (amount int)");
+            List<ProcessHubTemplate> hubs = applications.startAll(members, Transactions.class);
+            awaitJoined(hubs);
+            List<Customer> customers = IntStream.range(0, 4).mapToObj((i) -> new Customer(i % 2 == 0, i < 2)).toList();
+            customers.stream()
+                .filter(Customer::transactional)
+                .forEach((customer) -> hubs.getFirst().entity(OrderApi.class, customer.toString()).place());
+            slow.delayResponses(Duration.ofSeconds(1));
+
+            CallOptions options = CallOptions.defaults().withTimeout(Duration.ofSeconds(timeoutSeconds));
+            List<CompletableFuture<Void>> callers = IntStream.range(0, customers.size())
+                .mapToObj((i) -> CompletableFuture.runAsync(
+                        () -> customers.get(i).addItems(hubs.get(i % members), options), Thread::startVirtualThread))
+                .toList();
+
+            assertThat(callers).allSatisfy((caller) -> assertThat(caller).succeedsWithin(TestApplications.LONG));
+            slow.delayResponses(Duration.ZERO);
+        }
+    }
+
+    private record Customer(boolean keyed, boolean transactional) {
+
+        void addItems(ProcessHubTemplate hub, CallOptions options) {
+            for (int i = 1; i <= 4; i++) {
+                OrderApi order = hub.entity(OrderApi.class, toString(),
+                        this.keyed ? options.withIdempotencyKey("item-" + i) : options);
+                long begin = System.nanoTime();
+                assertThat(this.transactional ? order.addWithRow() : order.add()).isEqualTo(i);
+                System.out.println(this + " waited " + Duration.ofNanos(System.nanoTime() - begin).toMillis() + " ms");
+            }
+        }
+
+    }
+
+    /** A join that is not complete would move entities later. */
+    private static void awaitJoined(List<ProcessHubTemplate> hubs) {
+        await().until(() -> hubs.stream()
+            .allMatch(
+                    (hub) -> hub.quorum().required() == hubs.size() && hub.members().stream().allMatch(Member::isUp)));
     }
 
     /** In the second case, a login takes longer than its timeout. */
@@ -319,15 +380,46 @@ class SlowDatabaseClusterTest {
 
         void place();
 
+        int add();
+
+        int addWithRow();
+
     }
 
     @HubEntity("order")
-    record Order(State<Integer> count, TransactionTemplate transactions) implements OrderApi {
+    static class Order implements OrderApi {
+
+        private final State<Integer> count;
+
+        private final TransactionTemplate transactions;
+
+        private final JdbcTemplate jdbc;
+
+        Order(State<Integer> count, TransactionTemplate transactions, DataSource database) {
+            this.count = count;
+            this.transactions = transactions;
+            this.jdbc = new JdbcTemplate(database);
+        }
+
+        @Override
+        public int add() {
+            this.count.set(this.count.orElse(0) + 1);
+            return this.count.get();
+        }
+
+        @Override
+        @Transactional
+        public int addWithRow() {
+            this.jdbc.update("insert into item values (1)");
+            return add();
+        }
+
         @Override
         public void place() {
             this.transactions
                 .executeWithoutResult((_) -> notified.add(Thread.interrupted() ? "interrupted" : "placed"));
         }
+
     }
 
     @Import(Order.class)

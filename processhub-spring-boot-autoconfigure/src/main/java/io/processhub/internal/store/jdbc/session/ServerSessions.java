@@ -154,12 +154,16 @@ public final class ServerSessions {
     static <T> T describe(Connection physical, Dialect dialect, String query, SqlSession.RowReader<T> reader)
             throws SQLException {
         boolean beginsTransaction = dialect.queryBeginsTransaction(physical);
+        if (beginsTransaction) {
+            // Unlike a rollback afterward, this needs no round trip.
+            physical.setAutoCommit(true);
+        }
         try {
             return Sql.query(physical, query, reader).getFirst();
         }
         finally {
             if (beginsTransaction && !physical.isClosed()) {
-                physical.rollback();
+                physical.setAutoCommit(false);
             }
         }
     }

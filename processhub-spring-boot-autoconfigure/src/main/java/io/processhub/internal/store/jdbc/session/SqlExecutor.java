@@ -294,6 +294,10 @@ public final class SqlExecutor {
         return Time.since(this.lastResponse.get()).compareTo(this.limit.dividedBy(2)) <= 0;
     }
 
+    public Duration latency() {
+        return (this.database instanceof HubConnectionPool pool) ? pool.latency() : Duration.ZERO;
+    }
+
     /** Return how long to collect commands for a batch. */
     public Duration batchDelay() {
         return (this.database instanceof HubConnectionPool pool) ? pool.batchDelay() : Duration.ZERO;
