@@ -40,7 +40,6 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
@@ -156,10 +155,8 @@ class Application {
         return this.transactions.getObject().execute(action);
     }
 
-    /** The previous release lacks the event. */
     @Bean
-    @ConditionalOnClass(name = "io.processhub.MessageIncidentEvent")
-    Object incidents() {
+    WaitAudit.Incidents incidents() {
         return new WaitAudit.Incidents(this.journal);
     }
 

@@ -324,10 +324,6 @@ final class Children {
 
     }
 
-    /**
-     * As a lambda, this would put a type that the previous release lacks into a signature
-     * of {@link Feature}, whose requests that release has to deserialize.
-     */
     record ProgressRecorder(Journal journal, Work work) implements StateWatch.Listener<ChildProgress<String>> {
 
         @Override

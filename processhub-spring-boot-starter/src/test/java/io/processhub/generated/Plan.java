@@ -83,17 +83,6 @@ record Plan(long seed, List<Enum<?>> choices) {
             choices.addAll(atMost(narrow ? 1 : random.nextInt(1, 4), events, random));
         }
         choices.addAll(magnitudes.choices);
-        // The previous release never commits after an interrupt.
-        if (choices.contains(Event.PREVIOUS_RELEASE) && choices.remove(Feature.OUTLASTING_MESSAGES)) {
-            choices.add(Feature.HANGING_MESSAGES);
-        }
-        if (choices.contains(Event.PREVIOUS_RELEASE) && choices.remove(Feature.ERASURES)) {
-            choices.add(Feature.DELETIONS);
-        }
-        // The previous release has neither progress nor the cancellation of running work.
-        if (choices.contains(Event.PREVIOUS_RELEASE) && choices.remove(Feature.CANCELED_RUNNING_MESSAGES)) {
-            choices.add(Feature.CANCELED_MESSAGES);
-        }
         // A fault directly after the receiver's own commit leaves a dead letter.
         if (new Plan(seed, List.copyOf(choices)).isDisruptive() && choices.remove(Feature.POSTPONED_AFTER_COMMITS)) {
             choices.add(Feature.POSTPONED_MESSAGES);

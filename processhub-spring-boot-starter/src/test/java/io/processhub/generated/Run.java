@@ -162,7 +162,7 @@ final class Run implements AutoCloseable {
         if (this.plan.has(Event.PAUSE)) {
             properties.add("processhub.cluster.heartbeat-timeout=" + (this.plan.has(Setting.PRESET) ? "15s" : "5s"));
         }
-        boolean reserves = this.plan.seed() % 2 == 1 && !this.plan.has(Event.PREVIOUS_RELEASE);
+        boolean reserves = this.plan.seed() % 2 == 1;
         if (reserves && this.plan.has(Crowd.MANY_GROUPS)) {
             properties.add("processhub.messages.receivers.grouped.reserved-for-high=1");
         }
@@ -249,7 +249,7 @@ final class Run implements AutoCloseable {
     private void observeWaits(WaitAudit waits) {
         Random choice = new Random(this.plan.seed());
         while (!this.ending) {
-            // This leaves out the member of the previous release.
+            // This leaves out a member that an event removes.
             waits.add(this.members.execute(Math.max(caller(choice), lastingMember()), WaitAudit.request()));
             Worker.waitIf(true, this.plan.latency().plusSeconds(1));
         }
@@ -397,7 +397,7 @@ final class Run implements AutoCloseable {
         boolean previous = member == 0 && this.plan.has(Event.PREVIOUS_RELEASE);
         if (this.members instanceof Members.Jvms) {
             jvms().useClassPath(
-                    previous ? PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("1193e669"))
+                    previous ? PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("3044e2e6"))
                             : TestJvm.classPath());
         }
         List<String> properties = new ArrayList<>(

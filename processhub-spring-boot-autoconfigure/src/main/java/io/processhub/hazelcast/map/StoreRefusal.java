@@ -6,7 +6,6 @@ import java.util.List;
 
 import com.hazelcast.spi.exception.SilentException;
 import io.processhub.ChildKey;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown if the durable store rejects an operation. Hazelcast passes it to the caller
@@ -19,9 +18,9 @@ public final class StoreRefusal extends RuntimeException implements SilentExcept
 
     /**
      * The IDs of the children that caused the rejection, in a type that every release's
-     * deserialization filter admits. Earlier releases do not send them.
+     * deserialization filter admits.
      */
-    private final String @Nullable [] children;
+    private final String[] children;
 
     public StoreRefusal(String message) {
         this(message, List.of());
@@ -43,7 +42,7 @@ public final class StoreRefusal extends RuntimeException implements SilentExcept
      * @return {@code false} if the cause is another child, the store itself, or unknown
      */
     public boolean isCausedBy(ChildKey key) {
-        return this.children != null && Arrays.asList(this.children).contains(key.value());
+        return Arrays.asList(this.children).contains(key.value());
     }
 
 }

@@ -252,7 +252,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     @Override
-    public void merge(byte[] theirs, @Nullable Lineage history) {
+    public void merge(byte[] theirs, Lineage history) {
         this.context.handover().merge(theirs, history);
     }
 

@@ -22,7 +22,7 @@ public final class Reactivation {
     /** A call that does nothing. */
     public static final ChildClient.Signature ACTIVATE = HubCommand.ACTIVATE.signature(void.class);
 
-    /** Snapshot 1193e669 ignores the argument, and activates the entity at once. */
+    /** The argument makes the holder queue the activation. */
     private static final ChildClient.Signature ACTIVATE_LATER = HubCommand.ACTIVATE.signature(void.class,
             Boolean.class);
 

@@ -1,13 +1,11 @@
 package io.processhub.internal.handover;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildStateException;
 import io.processhub.Handover;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.state.CheckpointWriter;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.ChildState.Access;
@@ -190,12 +188,8 @@ public final class HandoverBinding extends AlarmBinding {
         Thread.interrupted();
         try {
             byte[] exported = this.bean.export();
-            // The survivor checks this too, unless it runs snapshot 1193e669.
-            CompletableFuture<Boolean> ended = state().writer().isEndedElsewhere().toCompletableFuture();
-            if (!(ChildTraits.of(key()).stateOutlivesRecord() ? ended : ended.exceptionally((_) -> false)).join()) {
-                Lineage lineage = state().writer().lineage();
-                offers.offer(key(), exported, lineage.origin(), lineage.cluster());
-            }
+            Lineage lineage = state().writer().lineage();
+            offers.offer(key(), exported, lineage.origin(), lineage.cluster());
         }
         catch (RuntimeException | InterruptedException ex) {
             log.warn("Failed to export the state of the duplicate instance of child {}; its state is lost: {}", key(),
@@ -207,12 +201,10 @@ public final class HandoverBinding extends AlarmBinding {
      * Merge the state of a stopped instance into the bean, and checkpoint the result.
      * Ignore a state that a deletion or a stop has ended. Its sender may not have seen
      * that, because the registry can be merged before the states.
-     * @param history that of the state, or {@code null} if the sender did not name it
      */
-    public void merge(byte[] theirs, @Nullable Lineage history) {
+    public void merge(byte[] theirs, Lineage history) {
         // The database keeps no record of a deletion, other than the empty row.
-        if (history != null && (state().isInMap() ? state().writer().lineage().ends(history)
-                : state().read(StateJournal::isEmpty))) {
+        if (state().isInMap() ? state().writer().lineage().ends(history) : state().read(StateJournal::isEmpty)) {
             return;
         }
         checkpoint(this.bean.merge(theirs));

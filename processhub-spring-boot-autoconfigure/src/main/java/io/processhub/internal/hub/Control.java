@@ -13,6 +13,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.message.limit.MessageLimits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.time.Polling;
@@ -144,10 +145,13 @@ final class Control implements Participation {
         }
     }
 
-    /** Snapshot c212cecf announces the same protocol, and differs only in its hello. */
+    /**
+     * Some older snapshots announce the same protocol, and differ only in their hello.
+     */
     void checkVersion(Message.Hello hello) {
-        if (hello.profile().limits() == null && this.unsupported.add(hello.member().name())) {
-            log.error("Member {} runs a version of ProcessHub that is older than snapshot 1193e669, and cannot share a"
+        LimitMessage.Limits limits = hello.profile().limits();
+        if ((limits == null || !limits.reportsActivity()) && this.unsupported.add(hello.member().name())) {
+            log.error("Member {} runs a version of ProcessHub that is older than snapshot 3044e2e6, and cannot share a"
                     + " cluster with this version. Stop it now.", hello.member().name());
         }
     }
@@ -156,8 +160,8 @@ final class Control implements Participation {
         if (!this.unsupported.isEmpty()) {
             stop(Duration.ZERO);
             throw new HubStartException("The members " + this.unsupported
-                    + " run a version of ProcessHub that is older than snapshot 1193e669, and cannot share a cluster with this version.",
-                    "Upgrade all members to snapshot 1193e669 first, or stop them all before you start this version.");
+                    + " run a version of ProcessHub that is older than snapshot 3044e2e6, and cannot share a cluster with this version.",
+                    "Upgrade all members to snapshot 3044e2e6 first, or stop them all before you start this version.");
         }
     }
 

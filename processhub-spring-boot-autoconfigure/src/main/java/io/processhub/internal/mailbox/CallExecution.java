@@ -86,10 +86,9 @@ final class CallExecution extends MailboxExecution {
             case DELETE -> unit().transaction().delete();
             case MERGE -> {
                 @Nullable Object[] offer = this.call.args().values(new Type[] { byte[].class, Long.class, Integer.class });
-                if (offer[0] instanceof byte[] theirs) {
-                    // Snapshot 1193e669 sends and reads only the state.
-                    child.merge(theirs, (offer[1] instanceof Long origin && offer[2] instanceof Integer cluster)
-                            ? new Lineage(origin, 0, 0, cluster, false) : null);
+                if (offer[0] instanceof byte[] theirs && offer[1] instanceof Long origin
+                        && offer[2] instanceof Integer cluster) {
+                    child.merge(theirs, new Lineage(origin, 0, 0, cluster, false));
                 }
             }
             case MAINTAIN -> child.maintain((IncomingCall) this.call);

@@ -39,7 +39,7 @@ public interface MailboxOwner {
      * Merge a serialized state into the bean's state, unless its history is known to have
      * ended. May block.
      */
-    void merge(byte[] state, @Nullable Lineage history);
+    void merge(byte[] state, Lineage history);
 
     /** Make the child execute its stored messages. */
     void deliver();

@@ -32,7 +32,7 @@ public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullabl
         /** Nothing is in the way. A message that stays ready is overdue. */
         READY,
 
-        /** The receiver's member has not responded, or runs an earlier version. */
+        /** The receiver's member has not responded. */
         UNKNOWN
 
     }

@@ -136,14 +136,12 @@ final class ReceiverActivity {
 
     /**
      * Return whether this member has to decide about a provisional dead letter, and does
-     * not run it. An earlier version neither stores such rows nor decides about them.
+     * not run it.
      */
     boolean isLost(StoredMessage message) {
         MemberId responsible = this.members.view().responsibleFor(message.receiver());
         TurnProgress turn = this.turns.get(message.receiver());
-        return responsible != null
-                && (responsible.equals(this.members.self()) || !this.limits.reportsActivity(responsible))
-                && (turn == null || !message.id().equals(turn.running));
+        return this.members.self().equals(responsible) && (turn == null || !message.id().equals(turn.running));
     }
 
     private List<String> advancingTypes() {
@@ -225,7 +223,7 @@ final class ReceiverActivity {
             .stream()
             .filter((known) -> known.id().equals(this.members.self()))
             .findFirst();
-        if (self.isEmpty() || !this.limits.reportsActivity(member.id())) {
+        if (self.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         long number = this.numbers.incrementAndGet();

@@ -16,7 +16,7 @@ public sealed interface LimitMessage extends Message {
     /**
      * The limits that a member has configured.
      *
-     * @param reportsActivity whether it responds to an {@link Inquiry}
+     * @param reportsActivity {@code true} in every supported version
      */
     record Limits(List<Limit> limits, boolean reportsActivity) {
 

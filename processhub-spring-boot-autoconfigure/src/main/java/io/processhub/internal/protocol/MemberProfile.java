@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * name
  * @param pause the latest request to pause or resume moves that the member knows, or
  * {@code null} if it is unknown
- * @param hostsRanges always {@code true}; snapshot 1193e669 rejects a member without it
+ * @param hostsRanges unused, but part of the wire format
  * @param startIntervals the time between two starts for each child type that the member
  * limits, or {@code null} if its version is unsupported
  * @param limits its limits of messages, or {@code null} if its version is unsupported

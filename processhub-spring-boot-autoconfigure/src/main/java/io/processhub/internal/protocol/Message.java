@@ -64,7 +64,7 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
      * @param unlessStopped whether children that were stopped remain stopped
      * @param paceMillis how long the response may wait for a child to run, which paces a
      * bulk start
-     * @param timeoutMillis how long the caller waits, or 0 if its version does not say
+     * @param timeoutMillis how long the caller waits
      */
     record StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops, boolean awaitBuilt,
             boolean unlessStopped, long paceMillis, long timeoutMillis) implements Message {
@@ -298,8 +298,7 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
      * @param changed children that the receiver watches, and whose states may have
      * changed
      * @param progress the subscriptions to progress, and its values
-     * @param withdrawals hints for running messages, which an earlier version ignores
-     * here, whereas it would warn about a new type of message
+     * @param withdrawals hints for running messages
      */
     record Watching(String node, List<ChildKey> watched, List<ChildKey> ended, List<ChildKey> changed,
             @Nullable ProgressExchange progress, List<Withdrawal> withdrawals) implements Message {

@@ -179,13 +179,6 @@ public final class CheckpointWriter {
         this.lineage = this.lineage.deleted(this.store.newLineage(false).origin());
     }
 
-    /**
-     * Return a stage that reports whether a deletion or a stop has ended this history.
-     */
-    public CompletionStage<Boolean> isEndedElsewhere() {
-        return check().thenApply((entry) -> entry != null && entry.lineage().ends(this.lineage));
-    }
-
     private CompletionStage<@Nullable StateCopy> check() {
         return this.store.check(this.claim).whenComplete((entry, _) -> {
             if (entry != null && entry.discarded()) {

@@ -60,7 +60,7 @@ class TrainingIsolationJvmTest {
                     "processhub.partition-tolerance.strategy=majority-quorum",
                     "processhub.cluster.join.members=127.0.0.1:" + peer.socket().getLocalPort() };
 
-            String released = train(PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("1193e669")),
+            String released = train(PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("3044e2e6")),
                     "released.jfr", properties);
             String current = train(TestJvm.classPath(), "current.jfr", properties);
             assertThat(calls(current)).isNotEmpty().isSubsetOf(calls(released));

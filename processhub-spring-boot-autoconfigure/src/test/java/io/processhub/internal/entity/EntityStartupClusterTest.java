@@ -78,7 +78,7 @@ class EntityStartupClusterTest {
         HazelcastInstance old = HazelcastMember.start(config);
         try {
             assertThatException().isThrownBy(() -> this.applications.start(Wallets.class))
-                .withStackTraceContaining("older than snapshot 1193e669");
+                .withStackTraceContaining("older than snapshot 3044e2e6");
             await().untilAsserted(() -> assertThat(output).contains("Stop them now"));
         }
         finally {

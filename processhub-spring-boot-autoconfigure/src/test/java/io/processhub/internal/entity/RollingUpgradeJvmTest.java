@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("extended")
 class RollingUpgradeJvmTest {
 
-    private static final String RELEASE = "1193e669";
+    private static final String RELEASE = "3044e2e6";
 
     private static final int WALLETS = 100;
 

@@ -6,11 +6,13 @@ import java.time.Instant;
 import java.util.List;
 
 import io.processhub.CallOptions;
+import io.processhub.IdempotencyConflictException;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
+import io.processhub.support.WebMember;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
 import org.junit.jupiter.api.Tag;
@@ -19,15 +21,17 @@ import stored4.StoredStates;
 import stored4.StoredStates.WalletApi;
 import stored7.StoredGroups;
 import stored7.StoredGroups.TallyApi;
+import stored8.StoredFailures;
 
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Starts a member on the database dumps of c429e318 and c212cecf. */
+/** Starts a member on the database dumps of c429e318 and later releases. */
 class ReleasedMessagesClusterTest {
 
     @Test
@@ -68,6 +72,37 @@ class ReleasedMessagesClusterTest {
                 hub.resumeMessages(MessageSelector.ofGroup("acme Ü"));
                 await().until(() -> hub.entity(TallyApi.class, "paused").add(0) == 6);
                 assertThat(hub.entity(TallyApi.class, "keyed", CallOptions.idempotent("first")).add(7)).isEqualTo(7);
+            }
+        }
+    }
+
+    @Tag("extended")
+    @Test
+    void lastAttemptsAndTheOrderOfKeyedListsAreRead() throws IOException {
+        try (TestDatabase server = TestDatabase.postgres()) {
+            server.jdbc()
+                .execute(new ClassPathResource("released/durable-postgresql-3044e2e6.sql")
+                    .getContentAsString(StandardCharsets.UTF_8));
+            try (ClusterTestKit kit = TestApplications.kit(StoredFailures.class)
+                .clock(new TestClock(Instant.parse("2027-01-03T11:00:00Z")))
+                .properties("spring.datasource.url=" + server.url(), "processhub.hub-id=stored",
+                        "processhub.preset=database", "spring.main.web-application-type=servlet", "server.port=0",
+                        "management.endpoints.web.exposure.include=*")
+                .start(1)) {
+                StoredFailures.TallyApi keyed = kit.hub()
+                    .entity(StoredFailures.TallyApi.class, "keyed",
+                            CallOptions.idempotent("first").withTimeout(TestApplications.LONG));
+                assertThat(keyed.add(List.of(3L, 4L))).isEqualTo(7);
+                assertThatThrownBy(() -> keyed.add(List.of(4L, 3L))).isInstanceOf(IdempotencyConflictException.class);
+                WebMember member = WebMember.of(kit.members().getFirst().context());
+                assertThat(member.get("/processhub/stored/messages?state=dead").list("messages"))
+                    .map((row) -> row.path("errorSummary").asString())
+                    .singleElement()
+                    .asString()
+                    .contains("IllegalStateException");
+                assertThat(member.get("/processhub/stored/messages?state=pending").list("messages"))
+                    .map((row) -> row.path("cause").asString())
+                    .containsExactly("POSTPONEMENT");
             }
         }
     }

@@ -105,7 +105,7 @@ public final class TestStates {
             }
 
             @Override
-            public void merge(byte[] state, @Nullable Lineage history) {
+            public void merge(byte[] state, Lineage history) {
             }
 
             @Override

@@ -245,7 +245,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
             .toList();
         return old.isEmpty() ? Optional.empty() : Optional.of("The members "
                 + old.stream().map(Member::getAddress).toList()
-                + " run a version of ProcessHub that is older than snapshot 1193e669, and cannot share a cluster with this version.");
+                + " run a version of ProcessHub that is older than snapshot 3044e2e6, and cannot share a cluster with this version.");
     }
 
     private static boolean isOlder(@Nullable String protocol) {

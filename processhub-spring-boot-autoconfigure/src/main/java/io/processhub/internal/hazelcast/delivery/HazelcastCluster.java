@@ -117,7 +117,7 @@ public final class HazelcastCluster implements Cluster {
     public void open(Listener listener) {
         ClusterWatch.unsupportedMembers(this.hazelcast.getCluster()).ifPresent((problem) -> {
             throw new HubStartException(problem,
-                    "Upgrade all members to snapshot 1193e669 first, or stop them all before you start this version.");
+                    "Upgrade all members to snapshot 3044e2e6 first, or stop them all before you start this version.");
         });
         if (this.hazelcast.getUserContext().putIfAbsent(Delivery.address(this.hubId), listener) != null) {
             throw new IllegalStateException("hub-id: '" + this.hubId + "' is in use on Hazelcast instance '"

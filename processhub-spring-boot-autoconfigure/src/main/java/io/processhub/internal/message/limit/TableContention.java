@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * repeated conflicts, it stores a request for priority beside the table. Members that
  * write often check for one occasionally, and pause until it is withdrawn or expires.
  * <p>
- * The limit itself does not depend on these requests, which earlier versions ignore.
- * Methods block. This class is not thread-safe.
+ * The limit itself does not depend on these requests. Methods block. This class is not
+ * thread-safe.
  */
 final class TableContention {
 
