@@ -331,7 +331,8 @@ public record ChildType(String name, String beanName, Class<?> type, ResolvableT
         catch (AopConfigException ex) {
             throw new HubStartException("Child type '" + this.name + "': " + this.type.getName()
                     + " is a record or a final class, so Spring cannot apply @Transactional or other advice to it.",
-                    "Make it a class that is not final, or remove the annotation and use a TransactionTemplate.", ex);
+                    "Make it a class that is not final (in Kotlin, apply plugin.spring), or remove the annotation and use a TransactionTemplate.",
+                    ex);
         }
     }
 
