@@ -60,7 +60,7 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
     <!-- CONTRIBUTING.md describes these tags. -->
-    <excludedGroups>extended,root,long</excludedGroups>
+    <excludedGroups>variation,extended,root,long</excludedGroups>
     <!-- Skipped in every module except the sample, so that spring-boot:run works from the root. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
     <!-- Test output goes to target/*-reports/*-output.txt. Set to false to see it on the console. -->
@@ -352,7 +352,18 @@
         </plugins>
       </build>
     </profile>
-    <!-- A test that is selected by name runs even if it is tagged "extended". -->
+    <!-- A test that is selected by its feature or name runs even if it is tagged "variation" or "extended". -->
+    <profile>
+      <id>selected-feature</id>
+      <activation>
+        <property>
+          <name>groups</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>root,long</excludedGroups>
+      </properties>
+    </profile>
     <profile>
       <id>selected-test</id>
       <activation>

@@ -13,7 +13,5 @@ jobs:
     uses: ./.github/workflows/parts.yml
     with:
       script: long
-      parts: >-
-        ["simulation", "generated", "cluster", "data", "load", "postgres-18", "applications", "slow-members",
-        "faults", "faults-variants", "boot-4.1", "soak", "benchmarks"]
+      parts: '["simulation", "generated", "cluster", "data", "load", "applications", "slow-members", "faults", "soak"]'
       timeout: 90

@@ -101,6 +101,7 @@ class BoundedLoadTest {
     }
 
     @Test
+    @Tag("scaled")
     void ownersDoNotDependOnEarlierCallsOrInputOrder() {
         StubDistributionContext context = new StubDistributionContext(StubDistributionContext.members(7), 2);
         BoundedLoad reused = new BoundedLoad();

@@ -30,6 +30,7 @@ class ConsistentHashingTest {
     private static final List<ChildSpec> SPECS = StubDistributionContext.specs(50_000);
 
     @Test
+    @Tag("scaled")
     void theOrderOfTheMembersDoesNotMatter() {
         List<Member> shuffled = new ArrayList<>(members(7));
         Map<ChildKey, List<Member>> owners = new ConsistentHashing().owners(SPECS, members(7), 3);

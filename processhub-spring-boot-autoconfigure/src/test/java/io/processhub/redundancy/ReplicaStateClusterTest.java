@@ -34,6 +34,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  * number.
  */
 @Tag("extended")
+@Tag("scaled")
 class ReplicaStateClusterTest {
 
     private static final int CHILDREN = LongRun.size(100, 300);

@@ -20,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests gossip on real Hazelcast members. The fanout is one, so every update must be
  * forwarded.
  */
+@Tag("scaled")
 class GossipClusterTest {
 
     private static final Gossip GOSSIP = new Gossip(1, false, Gossip.DEFAULT_INTERVAL, Duration.ofSeconds(5));

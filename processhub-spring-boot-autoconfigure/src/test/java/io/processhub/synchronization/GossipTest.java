@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ class GossipTest {
 
     @ParameterizedTest
     @ValueSource(ints = { 4, 5, 10, 1000 })
+    @Tag("scaled")
     void threeDistinctRecipientsAreChosen(int others) {
         List<Member> members = members(others);
         Seeds.run(100, (seed) -> {

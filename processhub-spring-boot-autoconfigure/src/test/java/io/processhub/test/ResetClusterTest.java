@@ -33,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /** Tests {@link ProcessHubTestUtils#reset}. */
+@Tag("variation")
 class ResetClusterTest {
 
     @AutoClose

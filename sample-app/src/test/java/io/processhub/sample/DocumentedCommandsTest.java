@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ProcessHubTemplate;
 import io.processhub.sample.Api.Response;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -22,6 +23,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Runs the documentation's {@code curl} commands against the sample. */
 @TestPropertySource(properties = "sample.summary-cron=@yearly")
+@Tag("variation")
 class DocumentedCommandsTest extends OneMemberTest {
 
     /** Commands with another port address other applications and are skipped. */

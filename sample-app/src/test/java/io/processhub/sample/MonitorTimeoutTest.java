@@ -2,6 +2,7 @@ package io.processhub.sample;
 
 import java.io.IOException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 @TestPropertySource(properties = { "spring.application.name=monitor-timeout-test", "sample.timeout=300ms" })
+@Tag("variation")
 class MonitorTimeoutTest extends OneMemberTest {
 
     MonitorTimeoutTest() throws IOException {

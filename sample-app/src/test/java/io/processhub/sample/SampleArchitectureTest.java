@@ -1,10 +1,12 @@
 package io.processhub.sample;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+@Tag("variation")
 class SampleArchitectureTest {
 
     @Test

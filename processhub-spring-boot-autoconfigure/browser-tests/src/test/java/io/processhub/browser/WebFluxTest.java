@@ -15,6 +15,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests controllers that use the hub on Netty's event loops. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("variation")
 class WebFluxTest {
 
     @AutoClose

@@ -12,6 +12,7 @@ import io.processhub.examples.auctions.AuctionApi.Status;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.annotation.Bean;
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the auction from the manual. */
+@Tag("variation")
 class AuctionClusterTest {
 
     @Test

@@ -28,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Runs the shop from the manual as a web application. */
+@Tag("variation")
 class ShopClusterTest {
 
     @Test

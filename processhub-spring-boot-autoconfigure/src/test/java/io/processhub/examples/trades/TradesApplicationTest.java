@@ -4,7 +4,9 @@ import java.time.Duration;
 
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.context.bean.override.convention.TestBean;
@@ -13,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 @SpringBootTest
+@Tag("variation")
 class TradesApplicationTest {
 
     @TestBean

@@ -40,6 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the class path and property conditions of the Actuator auto-configurations. */
+@Tag("variation")
 class ActuatorConditionsClusterTest {
 
     private final WebApplicationContextRunner runner = new WebApplicationContextRunner()

@@ -245,6 +245,7 @@ class StoredDataEndpointClusterTest {
     }
 
     @Test
+    @Tag("scaled")
     void messagesToEntitiesArePausedShownByGroupAndDiscardedByFilter() {
         assertThat(post("pause", Map.of("type", "durable")).detail()).contains("pause-messages");
         assertThat(post("pause-messages", Map.of("type", "durable", "duration", "1h")).body().path("by").asString())

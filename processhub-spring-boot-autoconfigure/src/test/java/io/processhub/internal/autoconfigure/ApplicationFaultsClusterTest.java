@@ -13,6 +13,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that the hub depends only on those parts of an application that it uses. */
+@Tag("variation")
 class ApplicationFaultsClusterTest {
 
     @AutoClose

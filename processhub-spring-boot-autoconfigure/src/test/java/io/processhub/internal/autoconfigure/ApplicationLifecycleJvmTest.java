@@ -48,6 +48,7 @@ import static org.awaitility.Awaitility.await;
  * early.
  */
 @Tag("extended")
+@Tag("scaled")
 class ApplicationLifecycleJvmTest {
 
     private static final int CHILDREN = 60;

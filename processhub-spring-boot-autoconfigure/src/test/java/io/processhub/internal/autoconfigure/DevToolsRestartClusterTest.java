@@ -10,6 +10,7 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.Ticker;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -24,6 +25,7 @@ import static org.awaitility.Awaitility.await;
  * Simulates DevTools, which restarts an application in the same JVM with a new class
  * loader for the application's classes.
  */
+@Tag("variation")
 class DevToolsRestartClusterTest {
 
     @AutoClose

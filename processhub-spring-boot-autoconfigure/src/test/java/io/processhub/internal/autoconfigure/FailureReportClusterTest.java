@@ -48,6 +48,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 
 /** Tests the failure reports of applications that cannot start. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("variation")
 class FailureReportClusterTest {
 
     private final TestCluster cluster = new TestCluster();

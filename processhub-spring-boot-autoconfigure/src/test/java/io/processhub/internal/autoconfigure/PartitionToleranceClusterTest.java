@@ -47,6 +47,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests the configuration of quorum strategies, leases and heartbeats. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("variation")
 class PartitionToleranceClusterTest {
 
     private static final String PREFIX = "processhub.partition-tolerance.";

@@ -23,6 +23,7 @@ import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 
@@ -44,6 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A child's code sees its own caller's propagated context and nothing else. */
+@Tag("variation")
 class CallIsolationClusterTest {
 
     private static final InheritableThreadLocal<String> TENANT = new InheritableThreadLocal<>();

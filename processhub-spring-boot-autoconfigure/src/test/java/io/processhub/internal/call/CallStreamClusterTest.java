@@ -35,6 +35,7 @@ import static org.awaitility.Awaitility.await;
  * stay in order, and every successful call was executed.
  */
 @Tag("extended")
+@Tag("scaled")
 class CallStreamClusterTest {
 
     private static final int KEYS = 40;

@@ -29,12 +29,14 @@ import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests calls to children that have an active replica and a standby. */
+@Tag("variation")
 class CallsToReplicasClusterTest {
 
     private static final int CHILDREN = 20;

@@ -23,6 +23,7 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -141,6 +142,7 @@ class ChildCallsClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void slowCallTimesOutAndNextCallSucceeds() {
         oneOnEach().parallelStream().forEach((id) -> {
             LedgerApi ledger = caller().template.client(LedgerApi.class, id);
@@ -163,6 +165,7 @@ class ChildCallsClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void stopLetsCallFinishEvenIfChildRestoresInterruptFlag() throws Exception {
         caller().start("polite", "polite");
         CompletableFuture<Integer> call = caller().template.client(LedgerApi.class, "polite").measureConcurrency();
@@ -209,6 +212,7 @@ class ChildCallsClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void callsToAChildThatIsStillBeingBuiltWait() throws Exception {
         caller().start("slow", "slow");
         CompletableFuture<Void> answer = caller().template.tell("slow", "hello");

@@ -21,6 +21,7 @@ import io.processhub.support.TestHubs;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.core.ResolvableType;
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * Tests that a child receives the same polymorphic messages from local and remote
  * callers.
  */
+@Tag("variation")
 class PolymorphicMessagesClusterTest {
 
     @AutoClose

@@ -20,6 +20,7 @@ import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests how children start, fail and end in a Spring Boot application. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("variation")
 class ChildLifecycleClusterTest {
 
     @AutoClose

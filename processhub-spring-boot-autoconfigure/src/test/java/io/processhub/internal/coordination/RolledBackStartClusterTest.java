@@ -16,12 +16,14 @@ import io.processhub.redundancy.Singularity;
 import io.processhub.support.ChaosHubs;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the rollback of children whose busy owner starts them after the timeout. */
+@Tag("variation")
 class RolledBackStartClusterTest {
 
     private static final int CHILDREN = 40;

@@ -49,6 +49,8 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests many alarms that are due at once, and what an operator sees when they fail. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("scaled")
+@Tag("variation")
 class AlarmLoadClusterTest {
 
     private static final int COUNT = LongRun.size(40, 4000);

@@ -357,6 +357,7 @@ class EntityClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void failedWriteIsAnErrorAndIsNeverSeen() {
         Money wallet = entity("wallet");
         wallet.deposit(5);

@@ -95,6 +95,7 @@ class EntityRangesClusterTest {
 
     @ParameterizedTest
     @ValueSource(classes = { WalletApi.class, Wallets.CartApi.class })
+    @Tag("scaled")
     void firstCallThatRacesADeletionTakesEffectBeforeOrAfterIt(Class<? extends Wallets.Money> api) {
         for (int i = 0; i < LongRun.size(12, 500); i++) {
             String id = "raced" + i;

@@ -65,6 +65,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /** Checks what children remember after partitions and after the loss of every copy. */
+@Tag("variation")
 class PartitionedStateClusterTest {
 
     private final ClusterTestKit cluster = TestApplications.kit(Tills.class);

@@ -29,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * {@code target/rolling-upgrade}.
  */
 @Tag("extended")
+@Tag("scaled")
 class RollingUpgradeJvmTest {
 
     private static final String RELEASE = "3044e2e6";

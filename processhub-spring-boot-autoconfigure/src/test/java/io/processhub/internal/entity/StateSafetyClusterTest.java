@@ -18,6 +18,7 @@ import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -37,6 +38,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Reads, failed calls and deletions must leave the right data behind. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("variation")
 class StateSafetyClusterTest {
 
     private final String url = H2Databases.url();

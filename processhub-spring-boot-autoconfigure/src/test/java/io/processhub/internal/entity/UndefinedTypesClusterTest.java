@@ -33,6 +33,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Stored data whose type no member defines is reported, and waits for that type. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("variation")
 class UndefinedTypesClusterTest {
 
     private static final String WARNING = "no member defines the types";

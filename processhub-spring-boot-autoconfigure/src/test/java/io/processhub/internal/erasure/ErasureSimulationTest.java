@@ -54,6 +54,7 @@ import io.processhub.support.MemoryStateStore;
 import io.processhub.support.Seeds;
 import io.processhub.support.TestChildTypes;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -67,6 +68,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * requests and holds are real. The table and the receivers are simulated, and advance
  * before each statement and each round of requests.
  */
+@Tag("scaled")
 class ErasureSimulationTest {
 
     private static final ErasureSelector ERASED = ErasureSelector.ofGroup("erased");

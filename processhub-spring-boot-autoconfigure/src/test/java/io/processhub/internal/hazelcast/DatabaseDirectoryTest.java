@@ -7,11 +7,13 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.processhub.internal.runtime.MemberTable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("variation")
 class DatabaseDirectoryTest {
 
     /**

@@ -245,6 +245,7 @@ class LocalHubClusterTest {
 
     /** The duration is measured separately by {@code benchmarks/run growth}. */
     @Test
+    @Tag("scaled")
     void manyThousandChildrenStartInOneCallAndEveryMemberKnowsWhereTheyRun() throws Exception {
         int children = LongRun.size(3000, 100_000);
         TestMember first = this.hubs.join(3);

@@ -28,6 +28,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests many children on six real members. */
 @Tag("extended")
+@Tag("scaled")
 class SixMembersClusterTest {
 
     private static final int CHILDREN = LongRun.size(100, 1000);

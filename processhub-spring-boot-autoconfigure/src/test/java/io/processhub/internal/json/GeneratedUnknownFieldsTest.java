@@ -14,6 +14,7 @@ import io.processhub.ChildKey;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.support.Seeds;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The older release writes the same edits without the secrets, and must store the same
  * result. The operations alone determine which objects are replaced and lose theirs.
  */
+@Tag("scaled")
 class GeneratedUnknownFieldsTest {
 
     /** The slots are two fields, followed by the values of a map, a list and a set. */

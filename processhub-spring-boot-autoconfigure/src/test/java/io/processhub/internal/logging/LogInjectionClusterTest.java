@@ -13,6 +13,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests that user-supplied IDs, tags and exception messages cannot forge log lines. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("variation")
 class LogInjectionClusterTest {
 
     private static final String INJECTION = "\nFORGED\rFORGED\r\nFORGED";

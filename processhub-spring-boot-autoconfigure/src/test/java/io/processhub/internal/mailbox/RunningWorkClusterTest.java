@@ -47,6 +47,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Moves, passivates and shuts down children while they have running work. */
+@Tag("scaled")
 class RunningWorkClusterTest {
 
     /** Longer than the grace period of a stop. */

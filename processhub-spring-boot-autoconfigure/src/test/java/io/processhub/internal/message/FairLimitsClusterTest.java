@@ -34,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Shares, postpones and pauses the messages to a partner, on several members. */
+@Tag("variation")
 class FairLimitsClusterTest {
 
     private static final MessageSelector PARTNER = MessageSelector.ofLimit("partner");

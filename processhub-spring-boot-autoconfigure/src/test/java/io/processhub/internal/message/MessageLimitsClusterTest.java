@@ -175,6 +175,7 @@ class MessageLimitsClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void attemptsAndBackoffApplyPerType() {
         ProcessHubTemplate hub = this.cluster.startHub(Billing.class, RECEIVERS + "invoice.max-attempts=2",
                 RECEIVERS + "invoice.initial-backoff=100ms", RECEIVERS + "refund.initial-backoff=1h");

@@ -35,6 +35,7 @@ import static org.awaitility.Awaitility.await;
 class ReleasedMessagesClusterTest {
 
     @Test
+    @Tag("variation")
     void statesKeysMessagesAndDeadLettersAreRead() {
         String url = H2Databases.url();
         JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url, "sa", ""));

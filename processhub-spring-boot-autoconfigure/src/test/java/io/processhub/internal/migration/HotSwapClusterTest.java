@@ -50,6 +50,7 @@ class HotSwapClusterTest {
 
     @Tag("extended")
     @Test
+    @Tag("scaled")
     void countsHaveNoGapsThroughJoinLeaveAndRollingReplacement() throws Exception {
         int children = LongRun.size(300, 10_000);
         Duration interval = Duration.ofMillis(LongRun.size(100, 1000));
@@ -103,6 +104,7 @@ class HotSwapClusterTest {
 
     @Tag("extended")
     @Test
+    @Tag("scaled")
     void remainingMemberRunsEverythingWhenTwoOfThreeDrainAtOnce() throws Exception {
         int children = LongRun.size(300, 1000);
         Duration interval = Duration.ofMillis(200);
@@ -121,6 +123,7 @@ class HotSwapClusterTest {
     }
 
     @Test
+    @Tag("scaled")
     void leavingMemberHandsOverHalfOfAllChildrenWithState() throws Exception {
         int children = LongRun.size(1000, 20_000);
         List<TestMember> members = start(this.hubs, 2, children, Duration.ofSeconds(5));

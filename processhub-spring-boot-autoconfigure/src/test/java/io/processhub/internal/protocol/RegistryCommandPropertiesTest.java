@@ -16,6 +16,7 @@ import io.processhub.support.RandomRecords;
 import io.processhub.support.Seeds;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * an unexpected {@code null} fails the test anyway.
  */
 @NullUnmarked
+@Tag("scaled")
 class RegistryCommandPropertiesTest {
 
     private static final ChildKey KEY = ChildKey.of("k");

@@ -9,6 +9,7 @@ import io.processhub.internal.time.Time;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -21,6 +22,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests what is logged when the listener of a watch throws. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("variation")
 class FailedListenerClusterTest {
 
     @Test

@@ -275,6 +275,7 @@ class SlowWorkClusterTest {
 
     /** Leaves the rows of a member that has crashed directly after its commit. */
     @Test
+    @Tag("variation")
     void cancellationAndItsInterruptNeedNoNotification() {
         Seen seen = watch(this.caller, "silent");
         sendNamed("silent");
@@ -404,6 +405,7 @@ class SlowWorkClusterTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "name", "discard", "group", "erasure" })
+    @Tag("variation")
     void messageThatHasCommittedAPartIsRunningAndCanBeCanceled(String way) {
         String step = "part-" + way;
         HubMessage message = HubMessage.toEntity(Task.class, step, (task) -> task.commitAndPerform(step)).inGroup(step);

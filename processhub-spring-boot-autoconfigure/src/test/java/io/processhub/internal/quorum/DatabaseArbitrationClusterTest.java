@@ -21,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests applications that use their database as the arbiter. */
+@Tag("variation")
 class DatabaseArbitrationClusterTest {
 
     private final ApplicationContextRunner runner = TestApplications

@@ -23,6 +23,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests network partitions and their healing on Hazelcast's simulated network. */
 @Tag("extended")
+@Tag("scaled")
 class HealingClusterTest {
 
     private static final int CHILDREN = LongRun.size(100, 300);

@@ -17,6 +17,7 @@ import io.processhub.internal.registry.GossipModel.RunResult;
 import io.processhub.support.LongRun;
 import io.processhub.support.Seeds;
 import io.processhub.synchronization.Gossip;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * listed in {@code docs/contributing/benchmarks.md}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("scaled")
 class GossipConvergenceTest {
 
     private static final Path DOCUMENT = Path.of("../docs/contributing/benchmarks.md");

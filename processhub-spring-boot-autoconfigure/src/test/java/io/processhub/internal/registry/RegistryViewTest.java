@@ -18,6 +18,7 @@ import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.support.RandomRecords;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -153,6 +154,7 @@ class RegistryViewTest {
     }
 
     @Test
+    @Tag("scaled")
     void olderRecordNeverReplacesANewerOne() {
         Seeds.run(5_000, (seed) -> {
             RandomRecords random = new RandomRecords(seed);
@@ -167,6 +169,7 @@ class RegistryViewTest {
     }
 
     @Test
+    @Tag("scaled")
     void newestRecordWinsRegardlessOfArrivalOrder() {
         Seeds.run(500, (seed) -> {
             RandomRecords random = new RandomRecords(seed);
@@ -186,6 +189,7 @@ class RegistryViewTest {
     }
 
     @Test
+    @Tag("scaled")
     void beingNewerIsATotalOrder() {
         Seeds.run(20_000, (seed) -> {
             RandomRecords random = new RandomRecords(seed);
@@ -202,6 +206,7 @@ class RegistryViewTest {
     }
 
     @Test
+    @Tag("scaled")
     void digestIsIndependentOfArrivalOrder() {
         Seeds.run(50, (seed) -> {
             RandomRecords random = new RandomRecords(seed);
@@ -213,6 +218,7 @@ class RegistryViewTest {
     }
 
     @Test
+    @Tag("scaled")
     void aViewThatLacksOneChangeHasAnotherDigest() {
         Seeds.run(50, (seed) -> {
             List<ChildRecord> news = history(new RandomRecords(seed));

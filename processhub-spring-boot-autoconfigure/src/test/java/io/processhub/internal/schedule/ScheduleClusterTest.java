@@ -126,6 +126,7 @@ class ScheduleClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void failedRunIsRecordedAndTheNextOneHappens() {
         jobs.body = (_) -> {
             Thread.currentThread().interrupt();
@@ -146,6 +147,7 @@ class ScheduleClusterTest {
 
     @ParameterizedTest
     @CsvSource({ "job, cron, 1, INTERRUPTED", "repeat, repeat, 2, SUCCEEDED" })
+    @Tag("variation")
     void runThatACrashCutShortIsRepeatedOnlyOnRequest(String name, String property, int runs, Outcome outcome) {
         jobs.body = (_) -> {
             if (jobs.executions.size() == 1) {
@@ -259,6 +261,7 @@ class ScheduleClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void scheduleKeepsItsStateAndPauseWhileItsOnlyMemberRestarts() {
         verifyAbsence(this.cluster::leave, () -> this.cluster.join(EVERY_MINUTE));
     }

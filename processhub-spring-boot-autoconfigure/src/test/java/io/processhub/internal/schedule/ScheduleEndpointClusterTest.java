@@ -12,6 +12,7 @@ import io.processhub.HubScheduled;
 import io.processhub.ScheduledRun;
 import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
+@Tag("variation")
 class ScheduleEndpointClusterTest {
 
     private static final String HUB = "/processhub/default";

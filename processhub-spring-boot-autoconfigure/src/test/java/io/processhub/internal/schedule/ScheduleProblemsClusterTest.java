@@ -27,6 +27,7 @@ import static org.awaitility.Awaitility.await;
 
 /** What the log, health and the endpoint show about runs that fail or hang. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("variation")
 class ScheduleProblemsClusterTest {
 
     private static final String HEALTH = "/health/processHub/default";

@@ -10,6 +10,7 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.internal.quorum.LoneVoterArbiter;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -116,6 +117,7 @@ class LatencySimulationTest {
 
     @ParameterizedTest
     @CsvSource({ "300, 0", "1000, 0", "2000, 0", "2000, 2000" })
+    @Tag("variation")
     void membersJoinAndKeepTheirChildrenOnASlowNetwork(int roundTripMillis, int databaseMillis) {
         Seeds.run(1, (seed) -> {
             Cluster cluster = new Cluster(seed, PRESET);

@@ -12,6 +12,7 @@ import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -93,6 +94,7 @@ class LeaseCostTest {
     }
 
     @Test
+    @Tag("variation")
     void lostHoldingsAndGrantsAreSentAgain() {
         startChildren();
         Set<List<Object>> lost = new HashSet<>();

@@ -86,6 +86,7 @@ class SimulationTest {
 
     @ParameterizedTest
     @EnumSource(Bug.class)
+    @Tag("variation")
     void simulationDetectsBug(Bug bug) throws Exception {
         DetectingSeeds.assertDetected(bug, 2000,
                 (seed) -> catchThrowableOfType(AssertionError.class, () -> Chaos.run(seed, bug)) != null);

@@ -135,6 +135,7 @@ class SlowMembersSimulationTest {
 
     @ParameterizedTest
     @ValueSource(ints = { 2, 3, 12 })
+    @Tag("variation")
     void tenSecondsOfSilenceDelayOnlyThatMembersChildren(int members) {
         Seeds.run((members > 3) ? 2 : 6, (seed) -> {
             Tenants tenants = new Tenants(seed, PRESET, members);

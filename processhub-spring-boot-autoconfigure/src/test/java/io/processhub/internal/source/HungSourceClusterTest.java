@@ -15,6 +15,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.store.jdbc.Notes;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -23,6 +24,7 @@ import org.springframework.context.annotation.Import;
 
 import static org.awaitility.Awaitility.await;
 
+@Tag("variation")
 class HungSourceClusterTest {
 
     /** The first poll reads from a dead connection, and the second ignores interrupts. */

@@ -30,6 +30,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests that children resume from their checkpoints after all members have been down. */
 @Tag("extended")
+@Tag("scaled")
 class DurableCheckpointsClusterTest {
 
     private static final int CHILDREN = LongRun.size(10, 40);

@@ -42,6 +42,7 @@ import static org.awaitility.Awaitility.await;
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
+@Tag("scaled")
 class DurableChildrenClusterTest {
 
     private static final int MEMBERS = LongRun.size(2, 3);

@@ -67,6 +67,7 @@ import static org.awaitility.Awaitility.await;
  * Tests that the last checkpoints reach the database, however the application defines its
  * beans.
  */
+@Tag("variation")
 class ShutdownOrderClusterTest {
 
     private static final int CHILDREN = LongRun.size(10, 200);
@@ -80,6 +81,7 @@ class ShutdownOrderClusterTest {
     @ValueSource(classes = { BootPool.class, ProxiedPool.class, SuspendedPool.class, Tunnelled.class, OwnConfig.class,
             OwnInstance.class })
     @Tag("extended")
+    @Tag("scaled")
     void lastCheckpointsAreStored(Class<?> application) {
         ConfigurableApplicationContext context = start(application);
         startChildren(context.getBean(ProcessHubTemplate.class));
@@ -88,6 +90,7 @@ class ShutdownOrderClusterTest {
     }
 
     @Test
+    @Tag("scaled")
     void lastCheckpointsOfSeveralHubsAreStoredWithLazyInitialization() {
         ConfigurableApplicationContext context = start(BootPool.class, "spring.main.lazy-initialization=true",
                 "processhub.hubs.one.hub-id=one", "processhub.hubs.two.hub-id=two");

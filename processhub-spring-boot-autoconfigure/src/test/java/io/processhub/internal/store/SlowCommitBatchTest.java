@@ -8,12 +8,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.processhub.ChildKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the batches for a store whose commits are slow although its reads are not. */
+@Tag("variation")
 class SlowCommitBatchTest {
 
     private final List<Batch> batches = new CopyOnWriteArrayList<>();

@@ -50,6 +50,7 @@ import static org.awaitility.Awaitility.await;
  * transactional one.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("variation")
 class CommitRuleClusterTest {
 
     private static final String NOTHING = script((_) -> {
@@ -78,6 +79,7 @@ class CommitRuleClusterTest {
 
     @Tag("extended")
     @TestFactory
+    @Tag("scaled")
     Stream<DynamicTest> combinationsFollowTheRule() {
         List<Combination> all = new ArrayList<>(Combination.all());
         Collections.shuffle(all, new Random(Seeds.one()));

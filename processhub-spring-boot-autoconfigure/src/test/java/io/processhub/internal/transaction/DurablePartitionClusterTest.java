@@ -23,6 +23,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /** With a database, a child has one history through partitions and restarts. */
+@Tag("variation")
 class DurablePartitionClusterTest {
 
     private static boolean start(TestMember side, String id) {

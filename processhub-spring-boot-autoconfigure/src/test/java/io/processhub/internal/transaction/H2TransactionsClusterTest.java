@@ -87,6 +87,7 @@ class H2TransactionsClusterTest extends DatabaseContracts {
     }
 
     @Test
+    @Tag("variation")
     void pipelinedWritesShareACommitThatMessagesAndWatchesWaitFor() throws Exception {
         Handle account = this.cluster.create("durable");
         Handle receiver = this.cluster.create("durable");
@@ -123,6 +124,7 @@ class H2TransactionsClusterTest extends DatabaseContracts {
     }
 
     @Test
+    @Tag("variation")
     void concurrentRepeatsOfKeysTakeEffectOnceOnABusyEntity() throws Exception {
         Handle account = this.cluster.create("durable");
         String add = script((a) -> a.add(1));

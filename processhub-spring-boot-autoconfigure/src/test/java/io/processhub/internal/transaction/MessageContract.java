@@ -242,6 +242,7 @@ abstract class MessageContract {
 
     @ParameterizedTest
     @CsvSource({ "durable,false", "durable,true", "stateless,false" })
+    @Tag("variation")
     void messageThatIsPostponedAfterACommitKeepsItsPlace(String type, boolean named) {
         Handle to = this.cluster.create(type);
         AtomicInteger runs = new AtomicInteger();
@@ -308,6 +309,7 @@ abstract class MessageContract {
     }
 
     @Test
+    @Tag("variation")
     void delayedMessageStartsANewTrace() throws Refused {
         Map<String, Map<String, String>> logged = new ConcurrentHashMap<>();
         this.sender.call().plain(script((a) -> {
@@ -581,6 +583,7 @@ abstract class MessageContract {
     }
 
     @Test
+    @Tag("variation")
     void messageThatIsReplacedAfterAPartialCommitCompletes() {
         CompletableFuture<Boolean> gate = startRunning(this.receiver, false, (a) -> {
             this.sender.call().plain(script((s) -> s.hub().send(deposit(-1).named("n"))));
@@ -608,6 +611,7 @@ abstract class MessageContract {
 
     /** The clock stands still, so all of them are sent in the same millisecond. */
     @Test
+    @Tag("variation")
     void namedAndPlainMessagesKeepTheOrderOfSending() {
         inTransaction((_) -> LongStream.range(0, 5)
             .forEach((i) -> this.hub.send((i % 2 == 0) ? deposit(i) : deposit(i).named("n" + i))));
@@ -618,6 +622,7 @@ abstract class MessageContract {
     /** A sender with a later time commits first. */
     @ParameterizedTest
     @ValueSource(booleans = { false, true })
+    @Tag("variation")
     void namedOrDelayedMessageStaysBehindItsSendersPlainOne(boolean delayed) {
         Handle paused = this.cluster.create("ordinary");
         this.hub.pause(paused.id()).join();
@@ -640,6 +645,7 @@ abstract class MessageContract {
     }
 
     @Test
+    @Tag("variation")
     void dueMessageStaysAheadOfAFullPageOfItsSendersPlainOnes() {
         deliverBeforeLateRows(2, 3).assertState(1L, 2L, 3L);
     }
@@ -673,6 +679,7 @@ abstract class MessageContract {
     }
 
     @Test
+    @Tag("variation")
     void pausedReceiverFillsOnlyItsOwnBacklog() {
         Handle paused = this.cluster.create("ordinary");
         this.hub.pause(paused.id()).join();

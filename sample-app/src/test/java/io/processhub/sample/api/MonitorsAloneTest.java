@@ -13,6 +13,7 @@ import io.processhub.sample.CallResult;
 import io.processhub.sample.Target;
 import io.processhub.sample.UptimeMonitor;
 import io.processhub.sample.UptimeMonitor.Args;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -27,6 +28,7 @@ import static org.awaitility.Awaitility.await;
  * members on the machine.
  */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "sample.demo=false")
+@Tag("variation")
 class MonitorsAloneTest {
 
     @Test

@@ -13,12 +13,14 @@ import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a migration that outlasts both the maps' timeout and Hazelcast's attempts. */
+@Tag("variation")
 class MigratingPartitionClusterTest {
 
     private static final ChildKey CHILD = ChildKey.of("child");

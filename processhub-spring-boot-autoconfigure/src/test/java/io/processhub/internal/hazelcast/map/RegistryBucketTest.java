@@ -13,6 +13,7 @@ import io.processhub.Json;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.support.Seeds;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,6 +41,7 @@ class RegistryBucketTest {
     }
 
     @Test
+    @Tag("scaled")
     void randomChangesMatchSortedMap() {
         Random random = new Random(Seeds.one());
         SortedMap<ChildKey, ChildRecord> expected = new TreeMap<>();

@@ -15,11 +15,13 @@ import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Hazelcast flushes its write-behind queue one entry at a time when it shuts down. */
+@Tag("variation")
 class ShutdownFlushTest {
 
     private final List<Set<ChildKey>> transactions = new CopyOnWriteArrayList<>();

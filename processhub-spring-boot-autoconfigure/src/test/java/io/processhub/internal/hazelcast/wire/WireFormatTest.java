@@ -17,6 +17,7 @@ import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.support.LongRun;
 import io.processhub.support.Seeds;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,7 @@ class WireFormatTest {
     }
 
     @Test
+    @Tag("scaled")
     void everyTypeSurvivesRoundTrip() {
         Seeds.run(5, (seed) -> {
             WireSamples samples = new WireSamples(seed, false);

@@ -291,6 +291,7 @@ class FairQueueTest {
 
     @ParameterizedTest
     @CsvSource({ "'', 500, false", "'', 1200, false", "'', 1200, true", "tenant, 3000, true" })
+    @Tag("variation")
     void aNewReceiverWaitsForOneTurnOfEachOther(String group, int receivers, boolean alternating) {
         World world = new World(new Allowance(0, 100));
         for (int i = 0; i < 15 * receivers; i++) {
@@ -401,6 +402,7 @@ class FairQueueTest {
     }
 
     @Test
+    @Tag("scaled")
     void everyMessageStartsOnceDespiteLostHintsLateCommitsAndNewDispatchers() {
         Seeds.run(10, (seed) -> {
             World world = new World(seed, new Allowance(5, 200), new Allowance(2, 0));

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import io.processhub.internal.protocol.Allowance;
 import io.processhub.support.Seeds;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -155,6 +156,8 @@ class LimitShareTest {
 
     @ParameterizedTest
     @CsvSource({ "1, 20, 20", "3, 20, 20", "3, 400, 400", "3, 50, 450" })
+    @Tag("scaled")
+    @Tag("variation")
     void bothLimitsHoldAtFourFifthsOfTheRate(int members, int minMillis, int maxMillis) {
         Seeds.run(5, (seed) -> {
             Cluster cluster = new Cluster(seed, 10, 20, members);
@@ -169,6 +172,8 @@ class LimitShareTest {
     }
 
     @Test
+    @Tag("scaled")
+    @Tag("variation")
     void aLimitOfOneStarvesNoMember() {
         Seeds.run(5, (seed) -> {
             Cluster cluster = new Cluster(seed, 1, 0, 3);

@@ -23,6 +23,7 @@ import io.processhub.support.LongRun;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -122,6 +123,7 @@ abstract class ArbiterContract {
     }
 
     @Test
+    @Tag("scaled")
     void bothMembersSeeTheSameWinnerWhenTwoFirstWritesRace() {
         for (int round = 0; round < LongRun.size(3, 100); round++) {
             String hubId = this.hub + round;

@@ -39,6 +39,7 @@ import io.processhub.runtime.EntityStore.Entry;
 import io.processhub.support.LongRun;
 import io.processhub.test.EntityStoreContract;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -46,6 +47,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that the entity store must pass on every supported database. */
+@Tag("scaled")
 abstract class JdbcEntityContract extends EntityStoreContract {
 
     private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);

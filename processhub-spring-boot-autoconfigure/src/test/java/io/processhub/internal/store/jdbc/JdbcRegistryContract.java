@@ -25,6 +25,7 @@ import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
 import io.processhub.test.RegistryStoreContract;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -33,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests that the registry store must pass on every supported database. */
+@Tag("scaled")
 abstract class JdbcRegistryContract extends RegistryStoreContract {
 
     private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);

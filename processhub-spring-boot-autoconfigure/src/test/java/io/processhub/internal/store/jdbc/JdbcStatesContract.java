@@ -19,6 +19,7 @@ import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
 import io.processhub.test.DurableStatesContract;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -26,6 +27,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that the state store must pass on every supported database. */
+@Tag("scaled")
 abstract class JdbcStatesContract extends DurableStatesContract {
 
     private static final ChildKey KEY = ChildKey.of("EUR/USD");

@@ -13,6 +13,7 @@ import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -23,6 +24,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Checks that the children of a type with {@code durable = false} are never stored. */
+@Tag("variation")
 class NonDurableTypesClusterTest {
 
     private static final int DRAFTS = 20;

@@ -20,6 +20,7 @@ import io.processhub.internal.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Background tasks borrow from a real pool of ten. */
+@Tag("variation")
 class ConnectionBudgetTest {
 
     @AutoClose("destroy")
