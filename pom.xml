@@ -79,7 +79,7 @@
          the remaining time. The code cache is enlarged because one JVM runs many tests, and the metaspace is presized to avoid a
          garbage collection whenever it grows. Huge pages (Linux only) save a few more percent. The default sweeper threshold
          causes a full collection after a few minutes, which pauses all members of a test for seconds on a busy machine. -->
-    <processhub.tests.jvm-flags>${processhub.jvm-flags} -Xmx2g -Xmn400m -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:SweeperThreshold=90 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -Dhazelcast.partition.count=31 -Dhazelcast.metrics.enabled=false ${processhub.tests.more-jvm-flags}</processhub.tests.jvm-flags>
+    <processhub.tests.jvm-flags>${processhub.jvm-flags} -Xmx2g -Xmn400m -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:SweeperThreshold=90 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -Dhazelcast.partition.count=31 -Dhazelcast.metrics.enabled=false -Dtests.excluded-tags=${excludedGroups} ${processhub.tests.more-jvm-flags}</processhub.tests.jvm-flags>
     <processhub.tests.more-jvm-flags/>
   </properties>
 

@@ -10,12 +10,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Checks that the types mentioned in the pages about the design exist. */
+@Tag("variation")
 class DesignDocumentTest {
 
     /** Matches a type name in backticks, optionally followed by a method call. */

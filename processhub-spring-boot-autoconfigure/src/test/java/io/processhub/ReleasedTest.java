@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -128,6 +129,7 @@ class ReleasedTest {
     /** The lists that were published with a release have no {@code throws} clauses. */
     @ParameterizedTest
     @ValueSource(strings = { "38d1d94", "244d26c", "932fd9df", "c429e318", "e946f6d5", "1193e669", "3044e2e6" })
+    @Tag("variation")
     void everythingListedForEachReleaseStillExists(String release) throws IOException {
         Map<Boolean, List<String>> lines = Files.readAllLines(LISTS.resolve("api-" + release + ".txt"))
             .stream()

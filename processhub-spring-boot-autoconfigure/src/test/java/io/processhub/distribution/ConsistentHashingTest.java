@@ -132,6 +132,7 @@ class ConsistentHashingTest {
     }
 
     @Test
+    @Tag("variation")
     void ownersForFewerCopiesArePrefixOfOwnersForMore() {
         ConsistentHashing hashing = new ConsistentHashing();
         for (int copies = 1; copies < 5; copies++) {

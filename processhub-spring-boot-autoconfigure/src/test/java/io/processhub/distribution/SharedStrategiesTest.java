@@ -13,6 +13,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests concurrent use of one strategy instance, as by hubs and by operators who request
  * plans.
  */
+@Tag("variation")
 class SharedStrategiesTest {
 
     private static final List<ChildSpec> SPECS = IntStream.range(0, 40)

@@ -33,14 +33,19 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /** Tests {@link ProcessHubTestUtils#reset}. */
-@Tag("variation")
 class ResetClusterTest {
 
     @AutoClose
     private final TestApplications applications = new TestApplications();
 
+    @Test
+    void nothingOfAnEarlierTestRemainsInMemory() {
+        nothingOfAnEarlierTestRemains("none", "divergence");
+    }
+
+    @Tag("variation")
     @ParameterizedTest
-    @CsvSource({ "none, divergence", "jdbc, divergence", "jdbc, database" })
+    @CsvSource({ "jdbc, divergence", "jdbc, database" })
     void nothingOfAnEarlierTestRemains(String store, String strategy) {
         ConfigurableApplicationContext context = this.applications.start(Counters.class,
                 "processhub.cluster.join.mode=single", "processhub.lease-duration=1s",

@@ -2,11 +2,13 @@ package io.processhub.sample;
 
 import java.io.IOException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.sample.StartingMonitorsTest.problem;
 
 /** Tests load-balanced routing when there is no service registry. */
+@Tag("variation")
 class OwnerTest extends OneMemberTest {
 
     OwnerTest() throws IOException {

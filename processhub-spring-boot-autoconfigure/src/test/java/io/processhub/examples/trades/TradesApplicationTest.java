@@ -14,8 +14,8 @@ import org.springframework.test.context.bean.override.convention.TestBean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-@SpringBootTest
 @Tag("variation")
+@SpringBootTest
 class TradesApplicationTest {
 
     @TestBean

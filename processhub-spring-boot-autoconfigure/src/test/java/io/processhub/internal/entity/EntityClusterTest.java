@@ -283,6 +283,7 @@ class EntityClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void keyedCallThatSavedEarlyIsNotExecutedTwice() {
         entity("wallet").balance();
         TestMember holder = this.cluster.awaitRunning(childId("wallet"));

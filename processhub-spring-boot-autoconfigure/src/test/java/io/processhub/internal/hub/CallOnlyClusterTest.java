@@ -33,7 +33,8 @@ class CallOnlyClusterTest {
     private static final String CALL_ONLY = "processhub.cluster.call-only=true";
 
     @AutoClose
-    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url());
+    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url(),
+            "processhub.durability.cluster-settle=100ms");
 
     @Test
     void itCallsSendsAndWatchesWhileWorkersComeAndGo() {

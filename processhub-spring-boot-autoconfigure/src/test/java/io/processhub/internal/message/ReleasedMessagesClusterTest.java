@@ -111,7 +111,8 @@ class ReleasedMessagesClusterTest {
     private static void assertIntact(String url, JdbcTemplate jdbc, String now, String... properties) {
         try (ClusterTestKit kit = TestApplications.kit(StoredStates.class)
             .clock(new TestClock(Instant.parse(now)))
-            .properties("spring.datasource.url=" + url, "processhub.hub-id=stored", "processhub.durability.store=jdbc")
+            .properties("spring.datasource.url=" + url, "processhub.hub-id=stored", "processhub.durability.store=jdbc",
+                    "processhub.durability.cluster-settle=100ms")
             .properties(properties)
             .start(1)) {
             ProcessHubTemplate hub = kit.hub();

@@ -71,34 +71,23 @@ class ScheduleProblemsClusterTest {
 
     @Test
     void aRepeatedFailureIsLoggedOnceAndShownUntilARunSucceeds(CapturedOutput output) {
+        ThreadLocal<String> tenant = new InheritableThreadLocal<>();
+        List<String> seen = new CopyOnWriteArrayList<>();
         jobs.body = (_) -> {
+            seen.add(String.valueOf(tenant.get()));
+            tenant.set("acme");
             throw new IllegalStateException("out of paper");
         };
         jobs.clock.advance(Duration.ofMinutes(20));
         Jobs.awaitNext(this.member.hub(), "job", "12:21");
 
-        assertThat(jobs.executions).hasSize(20);
+        assertThat(seen).as("thread-locals that each run has found").hasSize(20).containsOnly("null");
         assertThat(output.getAll()).containsOnlyOnce("IllegalStateException: out of paper");
         assertThat(problems()).contains("12:20:00Z failed", "out of paper");
         jobs.body = (_) -> {
         };
         jobs.clock.advance(Duration.ofMinutes(1));
         await().until(() -> problems().isEmpty());
-    }
-
-    @Test
-    void aRunDoesNotSeeTheThreadLocalsOfAFailedOne() {
-        ThreadLocal<String> tenant = new InheritableThreadLocal<>();
-        List<String> seen = new CopyOnWriteArrayList<>();
-        jobs.body = (_) -> {
-            seen.add(String.valueOf(tenant.get()));
-            tenant.set("acme");
-            throw new IllegalStateException("before the cleanup");
-        };
-        jobs.clock.advance(Duration.ofMinutes(2));
-        Jobs.awaitNext(this.member.hub(), "job", "12:03");
-
-        assertThat(seen).containsExactly("null", "null");
     }
 
     @Test

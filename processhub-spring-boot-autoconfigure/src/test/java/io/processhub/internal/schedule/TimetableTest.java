@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 
 import io.processhub.HubScheduled.Missed;
 import io.processhub.internal.schedule.ScheduleState.Outcome;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,6 +102,7 @@ class TimetableTest {
             0 15,45 0-3 * * * | true | 0[0-3]:[14]5
             0 30 23 * * *    | true  | 23:30
             """)
+    @Tag("variation")
     void everyTransitionOfEveryZoneFollowsTheManual(String expression, boolean fixedHours, String times) {
         Predicate<String> matches = Pattern.compile(times).asMatchPredicate();
         Instant end = Instant.now().plus(Duration.ofDays(2 * 366));

@@ -15,6 +15,7 @@ import io.processhub.Member;
 import io.processhub.partition.Divergence;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -121,11 +122,13 @@ class DeploymentTest {
     }
 
     @Test
+    @Tag("variation")
     void childrenMoveMoreOftenWithoutVersions() {
         assertThat(replaceAfterNewcomers("", "", UnaryOperator.identity())).isGreaterThan(1.3);
     }
 
     @Test
+    @Tag("variation")
     void manyChildrenMoveOnceIfMembersAreReplacedInPlace() {
         // The first member leaves before any new member exists, and the last new member
         // must still receive its share.
@@ -134,6 +137,7 @@ class DeploymentTest {
     }
 
     @Test
+    @Tag("variation")
     void childrenMoveTwiceIfMembersAreReplacedInPlaceWithoutVersions() {
         assertThat(replaceInPlace("", "")).isGreaterThan(1.9);
     }

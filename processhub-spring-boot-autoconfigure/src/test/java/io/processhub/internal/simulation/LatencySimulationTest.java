@@ -100,6 +100,7 @@ class LatencySimulationTest {
 
     @ParameterizedTest
     @CsvSource({ "50, 1", "300, 1", "600, 1", "1200, 1", "2000, 1", "600, 3", "2000, 3" })
+    @Tag("variation")
     void slowDatabaseSuspendsNoChildWhileMembersStartAndJoin(int millis, int first) {
         Seeds.run(1, (seed) -> {
             Cluster cluster = new Cluster(seed, PRESET);

@@ -72,6 +72,7 @@ class LeaseCostTest {
     }
 
     @Test
+    @Tag("variation")
     void aPausedVoterIsSentNoHoldingsAgain() {
         startChildren();
         this.cluster.c().pause(Duration.ofMillis(2500));
@@ -80,6 +81,7 @@ class LeaseCostTest {
     }
 
     @Test
+    @Tag("variation")
     void leasesStayValidWhileANewVoterReadsTheGrantsSlowly() {
         startChildren();
         int held = this.a.active().size();

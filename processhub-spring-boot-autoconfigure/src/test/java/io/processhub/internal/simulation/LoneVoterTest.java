@@ -107,6 +107,7 @@ class LoneVoterTest {
      * grants.
      */
     @Test
+    @Tag("variation")
     void aSeriesOfSlowNewMembersDoesNotCostTheQuorum() {
         // The seeds are fixed, because a member that is slow enough is still evicted.
         LongStream.range(0, 12).forEach((seed) -> {

@@ -9,6 +9,7 @@ import io.processhub.partition.Divergence;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
 import io.processhub.synchronization.PubSub;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ class SlowMapScenarioTest {
 
     @ParameterizedTest
     @ValueSource(booleans = { false, true })
+    @Tag("variation")
     void aStartWithALongTimeoutOutlastsTheTimeoutsOfTheMap(boolean executed) {
         Seeds.run(3, (seed) -> {
             Simulation simulation = new Simulation(seed, null,

@@ -183,6 +183,7 @@ class SlowMembersSimulationTest {
     /** A lone member cannot distinguish a longer stall from its own replacement. */
     @ParameterizedTest
     @ValueSource(ints = { 1, 2, 3 })
+    @Tag("variation")
     void slowAndStalledCommitsDelayNoChild(int members) {
         Seeds.run(2, (seed) -> {
             Tenants tenants = new Tenants(seed, PRESET, members);
@@ -230,6 +231,7 @@ class SlowMembersSimulationTest {
 
     @ParameterizedTest
     @ValueSource(ints = { 1, 2 })
+    @Tag("variation")
     void membersJoinAndLeaveWithSlowCommitsWithoutDelayingTheOthers(int members) {
         Seeds.run(6, (seed) -> {
             Tenants tenants = new Tenants(seed, PRESET, members);
@@ -319,6 +321,7 @@ class SlowMembersSimulationTest {
     }
 
     @Test
+    @Tag("variation")
     void membersThatLeaveDuringAnOutageStopNobodyElse() {
         Seeds.run(6, (seed) -> {
             Tenants tenants = new Tenants(seed, PRESET, 3);

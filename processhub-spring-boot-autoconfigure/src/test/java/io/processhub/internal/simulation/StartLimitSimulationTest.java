@@ -75,6 +75,7 @@ class StartLimitSimulationTest {
     }
 
     @Test
+    @Tag("variation")
     void childrenMoveAlthoughTheCheckOfTheVotersOutlastsTheirPermits() {
         create(new DatabaseArbiter(Duration.ofMinutes(2)), RATE);
         join(2);

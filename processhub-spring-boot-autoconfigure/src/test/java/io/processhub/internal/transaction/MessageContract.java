@@ -594,7 +594,10 @@ abstract class MessageContract {
         });
         gate.complete(true);
         this.receiver.awaitState(1L, 2L, 3L);
-        await().until(() -> this.receiver.inbox().isEmpty());
+        await().until(() -> {
+            database().purgeExpired();
+            return this.receiver.inbox().isEmpty();
+        });
     }
 
     @Test

@@ -20,6 +20,8 @@ import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Entries;
 import io.processhub.internal.transaction.Accounts.Refused;
 import io.processhub.support.FixedPlacement;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -120,9 +122,14 @@ abstract class QueryContract {
         account.assertState(7L);
     }
 
+    @Test
+    void stateWithARenamedFieldStaysIntactUntilItIsRepaired() throws Refused {
+        unreadableStateStaysIntactUntilItIsRepaired("{\"renamed\":[1],\"currency\":\"EUR\"}");
+    }
+
+    @Tag("variation")
     @ParameterizedTest
-    @ValueSource(
-            strings = { "{\"renamed\":[1],\"currency\":\"EUR\"}", "{\"@version\":2,\"amounts\":[1]}", "\0PHSTAT\1cut" })
+    @ValueSource(strings = { "{\"@version\":2,\"amounts\":[1]}", "\0PHSTAT\1cut" })
     void unreadableStateStaysIntactUntilItIsRepaired(String content) throws Refused {
         Handle account = holding("durable", FixedPlacement.id(), 1);
         this.hub.stop(account.id()).join().orThrow();

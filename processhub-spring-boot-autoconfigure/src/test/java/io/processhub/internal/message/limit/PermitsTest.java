@@ -17,6 +17,7 @@ import io.processhub.support.TestApplications;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -51,6 +52,7 @@ class PermitsTest {
     }
 
     @Test
+    @Tag("variation")
     void aDistantMemberGetsAPermitWhileAnotherKeepsChangingTheTable() {
         Allowance ample = new Allowance(1_000_000, 0);
         ConcurrentMap<String, String> shared = new ConcurrentHashMap<>();

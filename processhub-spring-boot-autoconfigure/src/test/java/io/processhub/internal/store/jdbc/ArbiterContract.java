@@ -192,6 +192,7 @@ abstract class ArbiterContract {
 
     /** A request that hangs must not block later requests. */
     @Test
+    @Tag("variation")
     void requestToHangingDatabaseTimesOut() throws Exception {
         ask(this.one, 0, voterSet(1, "a"), Duration.ZERO);
         // Long enough to connect on a busy machine, but shorter than H2's lock timeout.
