@@ -5,8 +5,10 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -87,6 +89,29 @@ class PrimaryServerTest {
             await().until(() -> !sessions.get().isEmpty() && paused.isDone());
             assertThat(sessions.get()).isEqualTo(before);
             arbiter.release();
+        }
+    }
+
+    @Test
+    void healthySessionsAreClosedAndNotAborted() {
+        try (TestDatabase server = TestDatabase.postgres()) {
+            createRecord(server.database(), 1);
+            Supplier<List<Long>> sessions = () -> server.jdbc()
+                .queryForList("select pid from pg_stat_activity where application_name = 'healthy'", Long.class);
+            Set<Long> seen = new HashSet<>();
+            try (Readers readers = readers(new DriverManagerDataSource(server.url() + "&ApplicationName=healthy"))) {
+                await().until(() -> {
+                    Time.advance(Duration.ofSeconds(2));
+                    readers.readByStore();
+                    seen.addAll(sessions.get());
+                    return seen.size() >= 5;
+                });
+            }
+            await().until(() -> sessions.get().isEmpty());
+            assertThat(server.jdbc()
+                .queryForObject("select sessions_abandoned from pg_stat_database where datname = current_database()",
+                        Long.class))
+                .isZero();
         }
     }
 

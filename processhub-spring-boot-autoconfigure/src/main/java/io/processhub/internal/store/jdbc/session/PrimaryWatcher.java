@@ -13,11 +13,13 @@ import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.jdbc.support.JdbcUtils;
+
 /**
  * Checks on a connection of its own that a server is still the primary, so that busy
  * connections need not. It regularly opens a new connection, because a primary that was
  * cut off from its standby does not know that it has been replaced. It runs only while
- * the hub uses the database. Thread-safe; no method blocks.
+ * the hub uses the database. Thread-safe; no method waits for a query.
  */
 final class PrimaryWatcher {
 
@@ -78,14 +80,13 @@ final class PrimaryWatcher {
 
     /** Close the connection, until the hub uses the database again. */
     void stop() {
-        Tracked last;
+        Connection last;
         synchronized (this) {
-            last = this.current;
-            this.current = null;
+            last = replace(null);
             this.login = null;
             this.nextLogin = Time.nanos();
         }
-        abort(last);
+        JdbcUtils.closeConnection(last);
     }
 
     /** A late connection counts only until the attempt to replace it has failed. */
@@ -110,11 +111,13 @@ final class PrimaryWatcher {
             long begin = Time.nanos();
             tracked = this.primary.track(connection);
             connection.setNetworkTimeout(Runnable::run, (int) PROBE_INTERVAL.toMillis());
-            abort(takeOver(tracked));
+            JdbcUtils.closeConnection(takeOver(tracked));
             while (responded(tracked, begin)) {
                 Thread.sleep(CHECK_INTERVAL);
-                begin = expectResponse(tracked);
-                tracked.check();
+                begin = Time.nanos();
+                if (expectResponse(tracked)) {
+                    tracked.check();
+                }
             }
         }
         catch (SQLException | InterruptedException | RuntimeException ex) {
@@ -125,14 +128,18 @@ final class PrimaryWatcher {
         }
     }
 
-    /** Return the connection that is no longer needed. */
-    private synchronized @Nullable Tracked takeOver(Tracked next) {
-        if (!endLogin()) {
-            return null;
-        }
+    private synchronized @Nullable Connection takeOver(Tracked next) {
+        return endLogin() ? replace(next) : null;
+    }
+
+    /**
+     * Return the previous connection if it is idle. Otherwise its thread closes it after
+     * the response or the network timeout. The server would count an abort as an error.
+     */
+    private @Nullable Connection replace(@Nullable Tracked next) {
         Tracked previous = this.current;
         this.current = next;
-        return previous;
+        return (previous != null && this.lateAt == null && !this.suspect) ? previous.connection() : null;
     }
 
     private boolean endLogin() {
@@ -144,11 +151,11 @@ final class PrimaryWatcher {
         return latest;
     }
 
-    private synchronized long expectResponse(Tracked tracked) {
+    private synchronized boolean expectResponse(Tracked tracked) {
         if (tracked.equals(this.current)) {
             this.lateAt = Time.after(CHECK_INTERVAL.plus(this.latency).multipliedBy(2));
         }
-        return Time.nanos();
+        return tracked.equals(this.current);
     }
 
     /** Record a response, and return whether to continue with this connection. */
@@ -169,10 +176,6 @@ final class PrimaryWatcher {
             this.lateAt = null;
             this.nextLogin = Time.after(CHECK_INTERVAL);
         }
-    }
-
-    private static void abort(@Nullable Tracked tracked) {
-        ServerSessions.abort((tracked != null) ? tracked.connection() : null);
     }
 
 }
