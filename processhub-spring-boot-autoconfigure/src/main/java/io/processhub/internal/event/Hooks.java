@@ -4,11 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -46,6 +43,8 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
 
     private volatile ThreadContext.@Nullable Owner transactions;
 
+    private volatile boolean closed;
+
     public Hooks(Duration limit) {
         this(limit, EventQueue.CAPACITY);
     }
@@ -68,7 +67,7 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
                     + "' is already registered. Use a different ID, or cancel the existing hook first.");
         }
         List<Registration<?>> more = new ArrayList<>(this.registrations);
-        more.add(new Registration<>(hook, this.capacity));
+        more.add(new Registration<>(hook));
         more.sort(Comparator.comparingInt((Registration<?> entry) -> entry.hook.priority()).reversed());
         this.registrations = List.copyOf(more);
     }
@@ -112,25 +111,17 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
     @Override
     public void accept(ProcessHubEvent event) {
         if (wants(event.getClass())) {
-            this.events.add(() -> dispatch(event));
-        }
-    }
-
-    private void dispatch(ProcessHubEvent event) {
-        try {
-            for (Registration<?> entry : this.registrations) {
-                entry.deliver(event, this.limit, !this.events.isHalfFull());
-            }
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
+            List<Registration<?>> current = this.registrations;
+            this.events.add(() -> current.forEach((entry) -> entry.deliver(event, !this.events.isHalfFull())));
         }
     }
 
     /** Wait briefly for the remaining events to be delivered, then stop. */
     @Override
     public void close() {
+        this.events.add(() -> this.registrations.forEach((entry) -> entry.lastDelivery.join()));
         this.events.close();
+        this.closed = true;
     }
 
     /**
@@ -141,7 +132,7 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
 
         private final Hook<E> hook;
 
-        private final int capacity;
+        private final Threads threads;
 
         private final LogThrottle warnings = new LogThrottle(log);
 
@@ -152,53 +143,51 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
 
         private CompletableFuture<?> lastDelivery = CompletableFuture.completedFuture(true);
 
-        private volatile @Nullable Thread thread;
-
         private volatile boolean cancelled;
 
-        Registration(Hook<E> hook, int capacity) {
-            this.capacity = capacity;
+        Registration(Hook<E> hook) {
             this.hook = hook;
+            this.threads = Threads.virtual("processhub-hook-" + LogText.inLine(hook.id()));
         }
 
         /**
-         * Deliver an event if the hook subscribes to it, and interrupt the hook if it
-         * does not return in time. If the hook is still handling a previous event, queue
-         * this one and return without waiting.
+         * Deliver an event if the hook subscribes to it. If the hook is still handling a
+         * previous event, queue this one and return without waiting.
          * @param waits whether the other hooks can afford to wait for this one
-         * @throws InterruptedException if the hub has shut down
          */
-        void deliver(ProcessHubEvent event, Duration timeout, boolean waits) throws InterruptedException {
+        void deliver(ProcessHubEvent event, boolean waits) {
             if (this.cancelled || !this.hook.event().isInstance(event)) {
                 return;
             }
-            if (this.pending.get() > this.capacity) {
-                fail(event, "has " + this.capacity + " events queued and missed an event", null);
+            if (this.pending.get() > Hooks.this.capacity) {
+                fail(event, "has " + Hooks.this.capacity + " events queued and missed an event", null);
                 return;
             }
             boolean behind = this.pending.getAndIncrement() > 0;
-            this.lastDelivery = this.lastDelivery.handleAsync((_, _) -> invoke(event), this::startThread);
-            try {
-                if (waits && !behind) {
-                    this.lastDelivery.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-                }
-            }
-            catch (TimeoutException | ExecutionException ex) {
-                fail(event, "took longer than " + timeout + " and is interrupted", null);
-                Optional.ofNullable(this.thread).ifPresent(Thread::interrupt);
+            CompletableFuture<Boolean> ended = new CompletableFuture<>();
+            this.lastDelivery = this.lastDelivery.whenCompleteAsync((_, _) -> invoke(event, ended),
+                    this.threads::start);
+            if (waits && !behind) {
+                ended.exceptionally((_) -> false).join();
             }
         }
 
-        private void startThread(Runnable task) {
-            Thread next = Threads.virtual("processhub-hook-" + LogText.inLine(this.hook.id())).newThread(task);
-            this.thread = next;
-            next.start();
-        }
-
-        private ProcessHubEvent invoke(ProcessHubEvent event) {
+        /**
+         * The timeout begins here, so that it also applies to an event that was queued.
+         */
+        private void invoke(ProcessHubEvent event, CompletableFuture<Boolean> ended) {
+            Thread thread = Thread.currentThread();
+            var _ = ended.orTimeout(Hooks.this.limit.toNanos(), TimeUnit.NANOSECONDS).exceptionallyAsync((_) -> {
+                fail(event, "took longer than " + Hooks.this.limit + " and is interrupted", null);
+                thread.interrupt();
+                return false;
+            }, this.threads::start);
             ThreadContext.current().withOwner(Hooks.this.transactions).withTimeout(CodeTimeout.FIXED).bind();
             try {
-                if (!this.cancelled) {
+                if (Hooks.this.closed) {
+                    fail(event, "missed an event because the hub has shut down", null);
+                }
+                else if (!this.cancelled) {
                     this.hook.action().on(this.hook.event().cast(event));
                 }
             }
@@ -207,8 +196,8 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
             }
             finally {
                 this.pending.decrementAndGet();
+                ended.complete(true);
             }
-            return event;
         }
 
         /**

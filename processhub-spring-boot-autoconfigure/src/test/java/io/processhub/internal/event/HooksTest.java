@@ -15,6 +15,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubEvent.ChildTakenOver;
 import io.processhub.ProcessHubEvent.QuorumLost;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -111,7 +112,54 @@ class HooksTest {
         this.hooks.accept(event(1));
         this.hooks.accept(event(2));
         awaitReceived("a1", "a2");
-        assertThat(this.hooks.failures("slow")).isPositive();
+        await().until(() -> this.hooks.failures("slow") > 0);
+    }
+
+    @Test
+    void eventThatHadToQueueHasATimeoutToo() {
+        fallBehind().release(3);
+        awaitReceived("a1", "a2", "a3", "slow1", "slow2", "slow3");
+    }
+
+    @Tag("extended")
+    @Test
+    void queuedEventsAreNotDeliveredAfterTheShutdown() {
+        Semaphore cleanUp = fallBehind();
+        this.hooks.close();
+        cleanUp.release(3);
+        await().until(() -> this.hooks.failures("slow") == 3);
+        assertThat(this.received).containsExactly("a1", "a2", "a3", "slow1");
+    }
+
+    /** Give three events to a hook that hangs, and needs a permit after its interrupt. */
+    private Semaphore fallBehind() {
+        this.hooks = new Hooks(Duration.ofMillis(50));
+        Semaphore cleanUp = new Semaphore(0);
+        this.hooks.register(Hook.of("slow", ChildTakenOver.class, (event) -> {
+            try {
+                new CountDownLatch(1).await();
+            }
+            catch (InterruptedException ex) {
+                cleanUp.acquire();
+                this.received.add("slow" + event.epoch());
+            }
+        }));
+        this.hooks.register(recording("a"));
+        IntStream.rangeClosed(1, 3).forEach((i) -> this.hooks.accept(event(i)));
+        awaitReceived("a1", "a2", "a3");
+        return cleanUp;
+    }
+
+    @Test
+    void hookReceivesNoEventFromBeforeItsRegistration() {
+        Semaphore permits = new Semaphore(0);
+        this.hooks.register(Hook.of("slow", ChildTakenOver.class, (_) -> permits.acquire()));
+        this.hooks.accept(event(1));
+        this.hooks.accept(event(2));
+        this.hooks.register(recording("late"));
+        this.hooks.accept(event(3));
+        permits.release(3);
+        awaitReceived("late3");
     }
 
     @Test
