@@ -322,6 +322,10 @@ public interface HubCallOperations {
      * including those of later work. A slow listener skips values, and may skip short
      * work entirely, but always receives the end of work that it has seen running. Work
      * that publishes nothing, or that ended before the watch began, is not reported.
+     * <p>
+     * This method waits for up to a second until all members know of the watch. On one of
+     * Reactor's non-blocking threads it returns at once, so the watch can miss short work
+     * that another member starts at that moment.
      * @param <P> the type of the values
      * @param id the ID of the child
      * @param valueType the class of the published values

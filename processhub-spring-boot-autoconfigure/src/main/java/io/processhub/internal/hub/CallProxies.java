@@ -149,7 +149,13 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
     public <P> StateWatch watchProgress(@Nullable Class<?> api, String id, Class<P> valueType,
             StateWatch.Listener<ChildProgress<P>> listener) {
         ChildKey key = (api != null) ? entityKey(api, id, CallOptions.defaults()) : ChildKey.of(id);
-        return this.hub.watches().progress().watch(key, valueType, this.types.json(), listener);
+        StateWatch watch = this.hub.watches().progress().watch(key, valueType, this.types.json(), listener);
+        this.hub.run().calling().notifications().flush();
+        if (EventLoops.mayBlock()) {
+            // Work that another member starts could still overtake the subscription.
+            this.hub.watches().progress().read(key);
+        }
+        return watch;
     }
 
     @Override

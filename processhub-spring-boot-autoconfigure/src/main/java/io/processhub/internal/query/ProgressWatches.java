@@ -35,7 +35,7 @@ public final class ProgressWatches {
 
     private static final Logger log = EscapingLogger.of(ProgressWatches.class);
 
-    /** How long to wait for a first snapshot, which an earlier version never sends. */
+    /** How long to wait for a first snapshot, in case a member does not respond. */
     private static final Duration FIRST_SNAPSHOT = Duration.ofSeconds(1);
 
     private final LogThrottle warnings = new LogThrottle(log);
@@ -45,7 +45,7 @@ public final class ProgressWatches {
     private final CoalescingTasks<Watcher<?>> listeners = new CoalescingTasks<>("processhub-watch", Watcher::deliver,
             (watcher, failure) -> warn(watcher.key(), failure));
 
-    private Set<String> nodes = Set.of();
+    private volatile Set<String> nodes = Set.of();
 
     private Consumer<ChildKey> interestChanged = (_) -> {
     };
@@ -65,7 +65,9 @@ public final class ProgressWatches {
     /** Return the running work of a child. Blocks for at most about a second. */
     public List<Report> read(ChildKey key) {
         Subscription subscription = subscribe(key);
-        subscription.complete.join();
+        if (!this.nodes.isEmpty()) {
+            subscription.complete.join();
+        }
         synchronized (this) {
             release(key, subscription);
             return subscription.running();

@@ -169,7 +169,28 @@ public final class WatchNotifications {
         }
     }
 
+    /**
+     * Send the new subscriptions now, so that no later call of this member overtakes
+     * them.
+     */
+    public void flush() {
+        this.links.keySet().forEach(this::sendInOrder);
+    }
+
     private void send(String node) {
+        if (sendInOrder(node)) {
+            LockSupport.parkNanos(SEND_PAUSE);
+        }
+    }
+
+    private boolean sendInOrder(String node) {
+        synchronized (this.senders) {
+            return sendPending(node);
+        }
+    }
+
+    /** Return whether to pause. A new watch of an idle child must not delay the next. */
+    private boolean sendPending(String node) {
         Peer peer = this.peers.get(node);
         List<ChildKey> watched = new ArrayList<>();
         List<ChildKey> ended = new ArrayList<>();
@@ -182,8 +203,9 @@ public final class WatchNotifications {
         ProgressExchange progress = (link != null) ? link.next() : null;
         if (progress != null || !watched.isEmpty() || !ended.isEmpty() || !changed.isEmpty()) {
             this.cluster.send(node, new Message.Watching(this.self, watched, ended, changed, progress, List.of()));
-            LockSupport.parkNanos(SEND_PAUSE);
         }
+        return !watched.isEmpty() || !changed.isEmpty()
+                || progress != null && progress.snapshots().stream().anyMatch((one) -> !one.reports().isEmpty());
     }
 
     private static List<ChildKey> take(Set<ChildKey> keys) {

@@ -28,10 +28,13 @@ public final class EventLoops {
     private EventLoops() {
     }
 
+    public static boolean mayBlock() {
+        return NON_BLOCKING == null || !NON_BLOCKING.isInstance(Thread.currentThread());
+    }
+
     /** Log one warning for a blocking method if the current thread must not block. */
     public static void warnIfBlocked(Class<?> api, String method) {
-        if (NON_BLOCKING != null && NON_BLOCKING.isInstance(Thread.currentThread())
-                && reported.add(api.getName() + "." + method)) {
+        if (!mayBlock() && reported.add(api.getName() + "." + method)) {
             log.warn(
                     "{}.{} blocks the non-blocking thread {}, which delays unrelated requests. Run it on Schedulers.boundedElastic()"
                             + " or Dispatchers.IO, or declare a child's method to return Mono or to suspend. This warning is logged once for each method.",

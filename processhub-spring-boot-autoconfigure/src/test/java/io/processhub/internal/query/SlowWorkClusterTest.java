@@ -59,7 +59,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 import org.springframework.boot.actuate.endpoint.Sanitizer;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
@@ -161,6 +164,27 @@ class SlowWorkClusterTest {
 
         awaitWork("call").publishProgress("too late");
         assertThat(watch(this.caller, "call").latest).isEqualTo("idle");
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "true,true,false", "false,false,false", "false,true,false", "true,true,true", "false,false,true" })
+    void watchSeesAShortCallThatFollowsAtOnce(boolean workerWatches, boolean workerCalls, boolean onEventLoop) {
+        String id = "short-" + workerWatches + workerCalls + onEventLoop;
+        result(id).complete("done");
+        for (int i = 0; i < 5; i++) {
+            String entity = id + i;
+            Task task = (workerCalls ? this.worker : this.caller).entity(Task.class, entity);
+            task.performLater(id).join();
+            Seen seen = new Seen();
+            try (StateWatch _ = Mono
+                .fromSupplier(() -> (workerWatches ? this.worker : this.caller).watchProgress(Task.class, entity,
+                        String.class, seen))
+                .subscribeOn(onEventLoop ? Schedulers.single() : Schedulers.immediate())
+                .block()) {
+                task.performLater(id).join();
+                seen.expect(Status.COMPLETED, id);
+            }
+        }
     }
 
     @Test
