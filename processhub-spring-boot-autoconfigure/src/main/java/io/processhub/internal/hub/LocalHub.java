@@ -239,9 +239,10 @@ public final class LocalHub implements Hub {
 
     private void stopManually() {
         HubLifecycle leading = requireLifecycle();
+        boolean wasRunning = leading.isRunning();
         leading.stop();
         HubRun stopped = this.run;
-        this.watches.pollWhile(() -> run() == stopped && !leading.isPaused());
+        this.watches.pollWhile(() -> wasRunning && run() == stopped && !leading.isPaused());
     }
 
     private HubLifecycle requireLifecycle() {

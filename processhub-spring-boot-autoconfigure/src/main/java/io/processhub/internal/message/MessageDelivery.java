@@ -266,7 +266,7 @@ public final class MessageDelivery {
             if (this.receivers.locator().hasUndefinedType(receiver)) {
                 return this.attempts.awaitType(receiver);
             }
-            if (this.receivers.isLocal(receiver)) {
+            if (this.receivers.isLocal(receiver) && !this.receivers.isPausedOrParked(receiver)) {
                 // The next holder of a leaving member's receiver finds its messages.
                 Inboxes.Page page = this.view.isLeaving() ? null : this.inboxes.next(receiver, Inboxes.SMALL_PAGE);
                 if (page == null || page.messages().isEmpty()) {

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.Claim;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.HubCommand;
@@ -47,6 +48,14 @@ public record Receivers(Locator locator, Host host, ChildClient.Caller calls) {
 
     boolean isLocal(ChildKey receiver) {
         return this.host.activeMailbox(receiver) != null || this.locator.isResponsibleFor(receiver);
+    }
+
+    /** Such a child can wait for days, so its inbox must not be read at each poll. */
+    boolean isPausedOrParked(ChildKey receiver) {
+        return this.host.activeMailbox(receiver) == null && !EntityKeys.isEntity(receiver) && this.locator
+            .findRecord(receiver)
+            .filter((row) -> row.isPaused() || row.active().map(Claim::state).orElse(null) == Claim.State.FAILED)
+            .isPresent();
     }
 
     /**

@@ -46,7 +46,10 @@ abstract class ListenerWatch<S> implements StateWatch {
 
     final void notifyListener(Optional<S> value) {
         try {
-            this.listener.onState(value);
+            // The watch may have been closed while the value was deserialized.
+            if (!this.closed) {
+                this.listener.onState(value);
+            }
         }
         catch (Exception | Error ex) {
             this.closed = true;

@@ -22,6 +22,7 @@ import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
+import com.hazelcast.internal.namespace.impl.NodeEngineThreadLocalContext;
 import com.hazelcast.map.IMap;
 import com.hazelcast.nio.serialization.genericrecord.GenericRecord;
 import com.hazelcast.nio.serialization.genericrecord.GenericRecordBuilder;
@@ -106,6 +107,12 @@ class HazelcastMemberClusterTest {
         assertThatThrownBy(() -> HazelcastMember.start(config)).isNotInstanceOf(HubStartException.class)
             .hasCauseInstanceOf(BindException.class);
         assertThat(Hazelcast.getAllHazelcastInstances()).isEqualTo(running);
+    }
+
+    @Test
+    void startingThreadDoesNotRetainTheMember() {
+        start(HazelcastSettings.DEFAULT.withPorts(this.port, 1));
+        assertThat(NodeEngineThreadLocalContext.getNodeEngineThreadLocalContextOrNull()).isNull();
     }
 
     @Test

@@ -21,6 +21,7 @@ import com.hazelcast.instance.impl.NodeExtension;
 import com.hazelcast.internal.cluster.Joiner;
 import com.hazelcast.internal.cluster.impl.DiscoveryJoiner;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
+import com.hazelcast.internal.namespace.impl.NodeEngineThreadLocalContext;
 import com.hazelcast.internal.networking.Channel;
 import com.hazelcast.internal.networking.ChannelInitializer;
 import com.hazelcast.internal.networking.HandlerStatus;
@@ -45,6 +46,8 @@ public final class MemberLauncher {
             @Nullable MemberSocketInterceptor interceptor) {
         HazelcastInstance member = HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(),
                 new Context(callbacks, interceptor));
+        // This thread would otherwise retain the member after its shutdown.
+        NodeEngineThreadLocalContext.destroyNodeEngineReference();
         callbacks.started(member);
         return member;
     }
