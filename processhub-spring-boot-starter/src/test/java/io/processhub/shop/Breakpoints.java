@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
@@ -63,6 +64,8 @@ final class Breakpoints implements TransactionExecutionListener {
 
     private volatile CompletableFuture<Boolean> resumed = new CompletableFuture<>();
 
+    private volatile boolean idle;
+
     private Breakpoints(EntityManager entities, JdbcTemplate jdbc) {
         this.entities = entities;
         this.jdbc = jdbc;
@@ -102,12 +105,28 @@ final class Breakpoints implements TransactionExecutionListener {
         this.hits.clear();
         this.resumed = new CompletableFuture<>();
         waiting.complete(true);
+        this.idle = false;
     }
 
     void awaitResume(String id) {
         CompletableFuture<Boolean> signal = this.resumed;
         this.hits.add(id);
         signal.join();
+    }
+
+    /** Suspend a transaction, but keep the database from ending it as idle. */
+    private void holdLocks(String id) {
+        CompletableFuture<Boolean> signal = this.resumed;
+        this.hits.add(id);
+        while (!signal.copy().completeOnTimeout(false, 1, TimeUnit.SECONDS).join() && !this.idle) {
+            this.jdbc.execute("select 1");
+        }
+        signal.join();
+    }
+
+    /** Let the idle timeout of the suspended transactions begin. */
+    void becomeIdle() {
+        this.idle = true;
     }
 
     @Override
@@ -153,7 +172,7 @@ final class Breakpoints implements TransactionExecutionListener {
             return;
         }
         if (take(Kind.AFTER_WRITE, child)) {
-            awaitResume(child.key().value());
+            holdLocks(child.key().value());
             return;
         }
         if (take(Kind.EXCEPTION, child)) {

@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that states, SQL and messages agree after the faults of {@link ShopScenario}.
@@ -28,6 +27,7 @@ class ShopFaultsJvmTest {
     }
 
     @Tag("long")
+    @Tag("weekly")
     @Test
     void mySql() throws Exception {
         try (MySqlServer server = MySqlServer.startOrSkip();
@@ -49,9 +49,19 @@ class ShopFaultsJvmTest {
     }
 
     @Tag("long")
-    @ParameterizedTest
-    @ValueSource(strings = { "database", "divergence" })
-    void databaseFailsOverAndIsRestored(String strategy) throws Exception {
+    @Test
+    void databaseFailsOverAndIsRestored() throws Exception {
+        failOverAndRestore("database");
+    }
+
+    @Tag("long")
+    @Tag("weekly")
+    @Test
+    void databaseFailsOverAndIsRestoredUnderDivergence() throws Exception {
+        failOverAndRestore("divergence");
+    }
+
+    private static void failOverAndRestore(String strategy) throws Exception {
         try (PostgresServer first = PostgresServer.startOrSkip();
                 PostgresServer second = first.startReplica(false);
                 DatabaseEndpoint endpoint = new DatabaseEndpoint(first.url());

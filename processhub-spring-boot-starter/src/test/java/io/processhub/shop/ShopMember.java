@@ -72,6 +72,7 @@ final class ShopMember {
             case "hits" -> {
                 return String.join(" ", breakpoints.hits());
             }
+            case "idle" -> breakpoints.becomeIdle();
             case "resume" -> breakpoints.resume();
             default -> throw new IllegalArgumentException(words[0]);
         }

@@ -120,9 +120,7 @@ final class ShopScenario implements AutoCloseable {
         breakCommits();
         exhaustPool();
         for (Kind point : freezes) {
-            for (int attempt = 1; !freeze(point); attempt++) {
-                assertThat(attempt).as("attempts to freeze a member that holds locks").isLessThan(5);
-            }
+            freeze(point);
         }
         partition();
         killDatabase.run();
@@ -323,16 +321,18 @@ final class ShopScenario implements AutoCloseable {
         return member;
     }
 
-    /**
-     * Return whether the freeze came before the database had ended the suspended
-     * transactions.
-     */
-    private boolean freeze(Kind copier) throws Exception {
+    /** Freeze a member that holds locks. Their idle timeout begins only then. */
+    private void freeze(Kind copier) throws Exception {
         int member = suspendTransactions(copier);
         List<String> wallets = hits(member).stream().filter((id) -> id.startsWith(WALLET)).distinct().toList();
+        assertThat(this.cluster.send(member, "idle")).isEqualTo("ok");
         this.cluster.signal(member, "STOP");
-        boolean locked = wallets.stream().anyMatch(this::isLocked) && (copier != Kind.AFTER_WRITE || isLocked(this.jdbc
-            .queryForObject("select child_key from PROCESSHUB_ENTITY where child_key like '@child/%'", String.class)));
+        assertThat(wallets).as("wallets of the frozen member").anyMatch(this::isLocked);
+        if (copier == Kind.AFTER_WRITE) {
+            assertThat(this.jdbc.queryForObject(
+                    "select child_key from PROCESSHUB_ENTITY where child_key like '@child/%'", String.class))
+                .matches(this::isLocked, "is locked");
+        }
         String key = UUID.randomUUID().toString();
         int survivor = (member + 1) % this.size.members();
         for (String wallet : wallets) {
@@ -345,7 +345,6 @@ final class ShopScenario implements AutoCloseable {
         broadcast("resume");
         this.cluster.awaitConnected();
         awaitProgress("the end of the freeze");
-        return locked;
     }
 
     private boolean isLocked(String row) {
