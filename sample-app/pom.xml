@@ -147,6 +147,7 @@
                 <include>io/processhub/support/TestCluster.java</include>
                 <include>io/processhub/support/TestDefaultsExtension.java</include>
                 <include>io/processhub/support/TestJvm.java</include>
+                <include>io/processhub/support/Timings.java</include>
               </testIncludes>
             </configuration>
           </execution>

@@ -107,6 +107,7 @@
                 <include>io/processhub/support/FixedPlacement.java</include>
                 <include>io/processhub/support/TestCluster.java</include>
                 <include>io/processhub/support/TestJvm.java</include>
+                <include>io/processhub/support/Timings.java</include>
               </testIncludes>
             </configuration>
           </execution>

@@ -5,7 +5,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 
+import io.processhub.CallOptions;
 import io.processhub.ChildContext;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
@@ -19,6 +21,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
@@ -108,8 +111,9 @@ public final class DeployedInstance {
     record Deposits(ProcessHubTemplate hub) {
 
         @PostMapping("/call/{id}/{memo}")
-        int call(@PathVariable String id, @PathVariable String memo) {
-            return this.hub.entity(AccountApi.class, id).deposit(memo);
+        int call(@PathVariable String id, @PathVariable String memo,
+                @RequestParam(defaultValue = "PT10S") Duration timeout) {
+            return this.hub.entity(AccountApi.class, id, CallOptions.defaults().withTimeout(timeout)).deposit(memo);
         }
 
         @PostMapping("/send/{id}/{memo}")

@@ -17,17 +17,21 @@ import io.processhub.State;
 import io.processhub.deployed.DeployedInstance.Account;
 import io.processhub.deployed.DeployedInstance.Deposits;
 import io.processhub.deployed.DeployedInstance.WebTier;
+import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.sample.SampleApplication;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.context.annotation.Bean;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /** The sample with long-running tenants, or a web tier that only calls them. */
@@ -54,7 +58,7 @@ public final class TenantInstance {
                     String.join(",",
                             Stream
                                 .of(Account.class, Deposits.class, Tenant.class, Tenants.class, TenantCalls.class,
-                                        ActivityReporter.class, HeapPressure.class)
+                                        ActivityReporter.class, HeapPressure.class, RareMerges.class)
                                 .map(Class::getName)
                                 .toList()));
             SampleApplication.main(arguments);
@@ -103,17 +107,29 @@ public final class TenantInstance {
 
     }
 
+    /** Postpones Hazelcast's periodic search for other clusters beyond any test. */
+    @ConditionalOnBooleanProperty("tenants.rare-merges")
+    static class RareMerges {
+
+        @Bean
+        HazelcastMember.Starter starter() {
+            return (config) -> HazelcastMember
+                .start(config.setProperty("hazelcast.merge.first.run.delay.seconds", "3600"));
+        }
+
+    }
+
     @RestController
     record TenantCalls(ProcessHubTemplate hub, ObjectProvider<LocalHub> local) {
 
         @PostMapping("/tenants/{id}/increment")
-        int increment(@PathVariable String id) {
-            return this.hub.client(TenantApi.class, id).increment();
+        int increment(@PathVariable String id, @RequestParam Duration timeout) {
+            return this.hub.client(TenantApi.class, id, timeout).increment();
         }
 
         @PostMapping("/tenants/{id}/count")
-        int count(@PathVariable String id) {
-            return this.hub.client(TenantApi.class, id).count();
+        int count(@PathVariable String id, @RequestParam Duration timeout) {
+            return this.hub.client(TenantApi.class, id, timeout).count();
         }
 
         @GetMapping("/ranges")

@@ -20,6 +20,7 @@ import io.processhub.sample.SampleCluster.Node;
 import io.processhub.support.PostgresServer;
 import io.processhub.support.Prerequisites;
 import io.processhub.support.TestJvm;
+import io.processhub.support.Timings;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -138,8 +139,7 @@ class ArbiterIT {
 
     private void awaitAllOn(Node node, long since, String fault) {
         await().until(() -> this.target.callsAfter(since).calledBy(node.id()).equals(this.monitors));
-        System.out.printf("All children ran again %d ms after %s%n",
-                Duration.ofNanos(System.nanoTime() - since).toMillis(), fault);
+        Timings.report(fault + ": takeover", Duration.ofNanos(System.nanoTime() - since), Duration.ofSeconds(8));
         this.target.assertNeverTwoAtOnce(this.monitors);
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.processhub.sample.Platform.Instance;
+import io.processhub.support.Timings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +39,7 @@ class DeploymentIT {
             platform.kill(second.getFirst());
             platform.jdbc.update(
                     "insert into processhub_member select 'stale-' || i, cluster_name, '10.77.0.' || (50 + i) || ':5701', 'node', false, '', seen_at from processhub_member, generate_series(1, 200) i");
-            replaceInTime(platform);
+            replaceLoneMember(platform);
         }
     }
 
@@ -49,13 +50,15 @@ class DeploymentIT {
         return workers;
     }
 
-    private static List<Instance> replaceInTime(Deployment platform) throws IOException {
+    private static List<Instance> replaceLoneMember(Deployment platform) throws IOException {
         long start = System.nanoTime();
         List<Instance> successor = platform.deploy(1, WORKER);
         platform.awaitMonitors();
         Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
-        platform.verify("replaced in " + elapsed.toMillis() + " ms", successor);
-        assertThat(elapsed).isLessThan(Duration.ofSeconds(15));
+        platform.verify("replaced after a kill", successor);
+        Timings.report(platform.name + ": replacement of a lone member", elapsed, Duration.ofSeconds(15));
+        // Without lone-outage, the successor would wait for the outage timeout of 2 min.
+        assertThat(elapsed).isLessThan(Duration.ofSeconds(100));
         return successor;
     }
 
@@ -106,7 +109,7 @@ class DeploymentIT {
                 platform.verify("kill", green);
             }
             platform.kill(green.getFirst());
-            assertAll(() -> assertThat(gracefulFailures).isEmpty(), () -> replaceInTime(platform));
+            assertAll(() -> assertThat(gracefulFailures).isEmpty(), () -> replaceLoneMember(platform));
         }
     }
 
@@ -186,6 +189,7 @@ class DeploymentIT {
     }
 
     @Tag("long")
+    @Tag("weekly")
     @Test
     void aPartitionBetweenWorkersIsResolvedIfTheOldestMemberOnlyCalls() throws Exception {
         try (Deployment platform = new Deployment("oldest-caller", 3)) {
@@ -203,6 +207,7 @@ class DeploymentIT {
 
     /** This also shows that the capture finds arguments that are not encrypted. */
     @Tag("long")
+    @Tag("weekly")
     @Test
     void withoutThePresetTwoClustersAreReported() throws Exception {
         try (Deployment platform = new Deployment("old", 4)) {

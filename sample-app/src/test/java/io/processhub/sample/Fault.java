@@ -13,7 +13,7 @@ import java.time.Duration;
 record Fault(String title, Script script, StateLoss stateLoss, Traits traits) {
 
     /**
-     * Maximum time from a monitor's {@code isActive()} check to the arrival of its call,
+     * Expected time from a monitor's {@code isActive()} check to the arrival of its call,
      * on a busy machine with no member paused. The members and the target run on one
      * machine, and faults never affect the link between them.
      */
@@ -48,7 +48,7 @@ record Fault(String title, Script script, StateLoss stateLoss, Traits traits) {
      * @param isSplit whether several sides keep running under {@code divergence}
      * @param longestStop how long a member, and therefore its in-flight calls, may be
      * paused
-     * @param takeover the maximum time until the side with quorum runs every monitor:
+     * @param takeover the expected time until the side with quorum runs every monitor:
      * failure detection, plus the lease, plus two seconds
      */
     record Traits(boolean isBrief, boolean isHarmless, boolean isSplit, Duration longestStop, Duration takeover) {
@@ -87,12 +87,12 @@ record Fault(String title, Script script, StateLoss stateLoss, Traits traits) {
                 this.traits.isHarmless, this.traits.isSplit, longest, this.traits.takeover));
     }
 
-    Fault takenOverWithin(Duration longest) {
+    Fault expectingTakeover(Duration longest) {
         return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief,
                 this.traits.isHarmless, this.traits.isSplit, this.traits.longestStop, longest));
     }
 
-    /** Return how long a call may arrive after a call with a newer epoch. */
+    /** Return how late a call is expected to follow one with a newer epoch. */
     Duration inFlight() {
         return IN_FLIGHT.plus(this.traits.longestStop);
     }

@@ -34,6 +34,9 @@ final class FaultCluster implements AutoCloseable {
 
     static final Duration INTERVAL = Duration.ofMillis(Integer.getInteger("faults.interval-millis", 100));
 
+    /** Follows a member's ID in the hub's log if it has reached the silence timeout. */
+    static final String SILENT = " was evicted, because it has been silent";
+
     private static final int MONITORS = Integer.getInteger("faults.monitors", 40);
 
     private static final int PORT = 5701;

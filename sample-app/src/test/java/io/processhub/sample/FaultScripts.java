@@ -32,6 +32,7 @@ final class FaultScripts {
         return (trial) -> {
             trial.kill(killed);
             trial.awaitTakeover(except(killed));
+            trial.assertNotRemovedForSilence(killed);
             trial.replace(killed);
         };
     }

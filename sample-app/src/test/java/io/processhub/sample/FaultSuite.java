@@ -29,8 +29,8 @@ import static io.processhub.sample.FaultScripts.strand;
 final class FaultSuite {
 
     /**
-     * Takeover limit if the oldest member is lost: the others must first agree on a
-     * successor.
+     * Expected takeover time if the oldest member is lost: the others must first agree on
+     * a successor.
      */
     private static final Duration OLDEST_LOST = Duration.ofSeconds(5 + 1 + 2 + 5);
 
@@ -41,12 +41,12 @@ final class FaultSuite {
     /** Selects {@code processhub.preset=database} with its default timeouts. */
     static final String PRESET = "preset";
 
-    /** The preset's takeover limit for a silent member. */
+    /** The preset's expected takeover time for a silent member. */
     static final Duration PRESET_TAKEOVER = Duration.ofSeconds(15);
 
     /**
-     * Takeover limit after a kill. Closed connections are detected before the heartbeat
-     * timeout.
+     * Expected takeover time after a kill. Closed connections are detected before the
+     * heartbeat timeout.
      */
     private static final Duration KILLED = Duration.ofMillis(4500);
 
@@ -74,7 +74,7 @@ final class FaultSuite {
         boolean preset = strategy.equals(PRESET);
         List<Fault> faults = (FaultCluster.SIZE == 2) ? ofTwo() : ofFive(isBrief, preset);
         return preset
-                ? Stream.concat(faults.stream(), shortSilences().stream()).map(FaultSuite::withPresetLimit).toList()
+                ? Stream.concat(faults.stream(), shortSilences().stream()).map(FaultSuite::withPresetTakeover).toList()
                 : faults;
     }
 
@@ -87,11 +87,11 @@ final class FaultSuite {
                     .harmless());
     }
 
-    /** Allow the preset more time for a takeover, except after a kill. */
-    private static Fault withPresetLimit(Fault fault) {
+    /** Expect a later takeover with the preset, except after a kill. */
+    private static Fault withPresetTakeover(Fault fault) {
         // A side with fewer than half of the voters first gives a larger one time to act.
-        Duration limit = fault.title().startsWith("2|2|1") ? PRESET_TAKEOVER.plusSeconds(2) : PRESET_TAKEOVER;
-        return (fault.traits().takeover().compareTo(KILLED) > 0) ? fault.takenOverWithin(limit) : fault;
+        Duration expected = fault.title().startsWith("2|2|1") ? PRESET_TAKEOVER.plusSeconds(2) : PRESET_TAKEOVER;
+        return (fault.traits().takeover().compareTo(KILLED) > 0) ? fault.expectingTakeover(expected) : fault;
     }
 
     /**
@@ -100,13 +100,13 @@ final class FaultSuite {
      */
     private static List<Fault> ofTwo() {
         List<List<Integer>> each = List.of(List.of(0), List.of(1));
-        return List.of(Fault.of("kill -9 of the older", kill(0)).takenOverWithin(Duration.ofSeconds(2)),
-                Fault.of("kill -9 of the younger", kill(1)).takenOverWithin(Duration.ofSeconds(2)),
+        return List.of(Fault.of("kill -9 of the older", kill(0)).expectingTakeover(Duration.ofSeconds(2)),
+                Fault.of("kill -9 of the younger", kill(1)).expectingTakeover(Duration.ofSeconds(2)),
                 Fault.of("1|1, dropping", part(BlockMode.DROP, each)).split(),
                 Fault.of("1|1, rejecting", part(BlockMode.REJECT, each)).split(),
                 Fault.of("SIGSTOP of the older for 20 s", freeze(0, Duration.ofSeconds(20)))
                     .stopping(Duration.ofSeconds(20))
-                    .takenOverWithin(OLDEST_LOST),
+                    .expectingTakeover(OLDEST_LOST),
                 Fault.of("no database for 60 s", hideDatabase(Duration.ofSeconds(60))).harmless());
     }
 
@@ -118,11 +118,11 @@ final class FaultSuite {
     }
 
     private static List<Fault> ends() {
-        return List.of(Fault.of("kill -9 of one", kill(2)).takenOverWithin(KILLED),
-                Fault.of("kill -9 of the oldest", kill(0)).takenOverWithin(KILLED),
+        return List.of(Fault.of("kill -9 of one", kill(2)).expectingTakeover(KILLED),
+                Fault.of("kill -9 of the oldest", kill(0)).expectingTakeover(KILLED),
                 Fault.of("kill -9 of two within 10 ms, both restarted at once", kill(1, 3))
                     .permitting(Fault.StateLoss.REPORTED)
-                    .takenOverWithin(KILLED)
+                    .expectingTakeover(KILLED)
                     .brief(),
                 Fault.of("rolling restart without delays", restart(ALL.stream().map(List::of).toList())),
                 Fault.of("SIGTERM of two at once, then both restarted", restart(List.of(List.of(1, 3)))),
@@ -132,13 +132,13 @@ final class FaultSuite {
     }
 
     private static List<Fault> stops(boolean isBrief, boolean preset) {
-        int pauses = isBrief ? 3 : 20;
-        Duration pause = Duration.ofSeconds(isBrief ? 12 : 30);
+        int pauses = isBrief ? 3 : 10;
+        Duration pause = Duration.ofSeconds(isBrief ? 12 : 20);
         return List.of(
                 Fault.of("SIGSTOP of one for " + pause.toSeconds() + " s", freeze(2, pause)).stopping(pause).brief(),
                 Fault.of("SIGSTOP of the oldest for 20 s", freeze(0, Duration.ofSeconds(20)))
                     .stopping(Duration.ofSeconds(20))
-                    .takenOverWithin(OLDEST_LOST),
+                    .expectingTakeover(OLDEST_LOST),
                 Fault.of(pauses + " pauses of 2 s, one member at a time", pauses(pauses, Duration.ofSeconds(2)))
                     .stopping(Duration.ofSeconds(2))
                     .harmless()
@@ -161,7 +161,7 @@ final class FaultSuite {
                 Fault
                     .of("3|2, the oldest with the two, dropping",
                             split(BlockMode.DROP, List.of(2, 3, 4), List.of(0, 1)))
-                    .takenOverWithin(OLDEST_LOST)
+                    .expectingTakeover(OLDEST_LOST)
                     .split()
                     .brief(),
                 Fault

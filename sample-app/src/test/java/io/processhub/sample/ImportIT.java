@@ -31,6 +31,7 @@ class ImportIT {
     }
 
     @Tag("root")
+    @Tag("weekly")
     @Test
     void freshMembersThatShareOneCoreStartEveryImportedMonitor(@TempDir Path directory) throws Exception {
         try (CpuLimit core = new CpuLimit(1);

@@ -1,7 +1,5 @@
 package io.processhub.sample;
 
-import java.time.Duration;
-
 import static io.processhub.sample.StartingMonitorsTest.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,9 +8,6 @@ final class NoQuorumAssertions {
 
     /** Makes the health endpoint include the reason. */
     static final String HEALTH_DETAILS = "--management.endpoint.health.show-details=always";
-
-    /** Maximum time from the expiry of a lease until the member rejects requests. */
-    static final Duration AT_MOST = Duration.ofSeconds(1);
 
     private static final String WHY = "hub 'uptime-monitor' has no quorum on this member";
 

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.deployed.TenantInstance;
 import io.processhub.sample.TenantLoad.Result;
+import io.processhub.support.Timings;
 
 /**
  * The effect of a disturbance on the tenants and their callers.
@@ -76,13 +77,33 @@ record Outcome(String title, Verdict.Span span, List<Result> calls, Calls activi
             .orElseThrow());
     }
 
+    /** Return the time from a fault until a tenant of the lost member ran elsewhere. */
+    Duration firstTakeover(long fault, String lostMember) {
+        return Duration.ofNanos(this.activity.byChild()
+            .values()
+            .stream()
+            .flatMap((reports) -> reports.stream().dropWhile((report) -> !report.member().equals(lostMember)))
+            .filter((report) -> report.nanos() > fault && !report.member().equals(lostMember))
+            .mapToLong((report) -> report.nanos() - fault)
+            .min()
+            .orElseThrow());
+    }
+
+    Duration slowestCall() {
+        return Duration.ofMillis(this.calls.stream().mapToLong(Result::millis).max().orElse(0));
+    }
+
+    /** Report whether the default timeout would have been enough for every call. */
+    void reportSlowestCall() {
+        Timings.report(this.title + ": slowest call", slowestCall(), TenantLoad.DEFAULT_TIMEOUT);
+    }
+
     @Override
     public String toString() {
         Verdict verdict = verdict();
         return "%s: %d calls, %d failed, slowest %d ms; %d starts, %d of them in place; longest gap %d ms; %d overlaps; %s after %d s%s"
-            .formatted(this.title, this.calls.size(), failures().size(),
-                    this.calls.stream().mapToLong(Result::millis).max().orElse(0), verdict.starts().size(),
-                    restartsInPlace().size(), verdict.gap(), verdict.overlaps().size(),
+            .formatted(this.title, this.calls.size(), failures().size(), slowestCall().toMillis(),
+                    verdict.starts().size(), restartsInPlace().size(), verdict.gap(), verdict.overlaps().size(),
                     this.recovered ? "stable" : "NOT STABLE",
                     Duration.ofNanos(this.span.end() - this.span.begin()).toSeconds(), causes());
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import io.processhub.sample.Platform.Disturbance;
 import io.processhub.sample.Platform.Instance;
 import io.processhub.sample.TenantLoad.Mix;
+import io.processhub.support.Timings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,6 +37,8 @@ class PresetSoakIT {
 
     private int disturbances;
 
+    private long slowestMillis;
+
     @Test
     @Timeout(value = 7, unit = TimeUnit.DAYS)
     void noCallFailsAndOnlyMovesRestartAChild() throws Exception {
@@ -53,6 +56,7 @@ class PresetSoakIT {
             }
         }
         System.out.printf("%d disturbances, %d violations%n", this.disturbances, this.violations.size());
+        Timings.report("soak: slowest call", Duration.ofMillis(this.slowestMillis), TenantLoad.DEFAULT_TIMEOUT);
         assertThat(this.violations).isEmpty();
     }
 
@@ -90,6 +94,7 @@ class PresetSoakIT {
         String numbered = "#" + ++this.disturbances + " " + title;
         try {
             Outcome outcome = platform.measure(numbered, disturbance);
+            this.slowestMillis = Math.max(this.slowestMillis, outcome.slowestCall().toMillis());
             Verdict verdict = outcome.verdict();
             List<String> restarts = mayMove ? outcome.restartsInPlace() : verdict.starts();
             if (!outcome.recovered() || !outcome.failures().isEmpty() || !verdict.overlaps().isEmpty()

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import io.processhub.sample.Platform.Instance;
 import io.processhub.sample.TenantLoad.Mix;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Upgrades three members with the database preset under load, and rolls them back. */
+/** Upgrades members with the database preset under load, and rolls them back. */
 @Tag("root")
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -23,28 +24,39 @@ class RollingUpgradeIT {
 
     private static final String RELEASE = "3044e2e6";
 
-    private static final int MEMBERS = 3;
-
     @Test
     void anUpgradeAndARollbackFailNoCall() throws Exception {
+        upgradeAndRollBack(2, TenantDeployment::useSmallJvmsWithoutCache);
+    }
+
+    @Tag("weekly")
+    @Test
+    void anUpgradeAndARollbackOfThreeProductionJvmsFailNoCall() throws Exception {
+        upgradeAndRollBack(3, (_) -> {
+        });
+    }
+
+    private static void upgradeAndRollBack(int members, Consumer<TenantDeployment> preparation) throws Exception {
         Path released = PreviousRelease.build(RELEASE);
         // The current sample may use API that the release lacks.
         List<String> earlier = PreviousRelease.replaceIn(PreviousRelease.replaceIn(TestJvm.classPath(), released),
                 SampleApplication.class, PreviousRelease.buildSample(RELEASE));
         List<Outcome> outcomes = new ArrayList<>();
-        try (TenantDeployment platform = new TenantDeployment("upgrade", 3 * MEMBERS)) {
+        try (TenantDeployment platform = new TenantDeployment("upgrade-" + members, 3 * members)) {
+            preparation.accept(platform);
             platform.useClassPath(earlier);
-            platform.deploy(MEMBERS).forEach((worker) -> assertUses(worker, released));
+            platform.deploy(members).forEach((worker) -> assertUses(worker, released));
             platform.warmUp(Mix.WRITES_AND_TRANSACTIONS);
             for (Path library : List.of(PreviousRelease.current(), released)) {
                 platform.useClassPath(library.equals(released) ? earlier : TestJvm.classPath());
-                for (int i = 1; i <= MEMBERS; i++) {
+                for (int i = 1; i <= members; i++) {
                     outcomes.add(platform.measure(
-                            (library.equals(released) ? "rollback " : "upgrade ") + i + " of " + MEMBERS,
+                            (library.equals(released) ? "rollback " : "upgrade ") + i + " of " + members,
                             () -> assertUses(platform.replaceOldest(), library)));
                 }
             }
         }
+        outcomes.forEach(Outcome::reportSlowestCall);
         assertThat(outcomes).allMatch((outcome) -> outcome.recovered() && outcome.failures().isEmpty()
                 && outcome.verdict().overlaps().isEmpty());
     }

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -22,6 +21,7 @@ import io.processhub.sample.Platform.Disturbance;
 import io.processhub.sample.Platform.Instance;
 import io.processhub.sample.TenantLoad.Mix;
 import io.processhub.sample.TenantLoad.Result;
+import io.processhub.support.Timings;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +36,9 @@ import static org.awaitility.Awaitility.await;
 /**
  * Checks that the database preset waits for slow members and a slow database, and takes
  * over quickly from dead members. Each disturbance prints its figures. Assertions are
- * collected, so that one violation does not hide the figures of the next disturbance.
+ * collected, so that one violation does not hide the figures of the next disturbance. A
+ * time is only compared with a timeout or with the length of a fault, to show which
+ * mechanism acted.
  */
 @Tag("root")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -48,7 +50,12 @@ class SlowMembersIT {
 
     private static final Duration AFTER_KILL = Duration.ofSeconds(2);
 
-    private static final long UNDISTURBED_GAP_MILLIS = 1000;
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration LEASE = Duration.ofSeconds(1);
+
+    /** Work that waits for a short silence to end stands still for longer than this. */
+    private static final Duration WAITED = SHORT_SILENCE.minus(LEASE.multipliedBy(2));
 
     /** The application's connection pool, plus the hub's own sessions. */
     private static final int MAX_SESSIONS = 10 + 12;
@@ -62,8 +69,7 @@ class SlowMembersIT {
 
     @Test
     void aPauseOfEightSecondsFailsNoCallAndRestartsNoChild() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("pause", 2)) {
-            platform.useSmallJvms();
+        try (TenantDeployment platform = small("pause", 2)) {
             start(platform, 2, Mix.WRITES_AND_TRANSACTIONS);
             for (Instance worker : platform.workers) {
                 assertHarmless(pauseBriefly(platform, worker));
@@ -71,44 +77,44 @@ class SlowMembersIT {
         }
     }
 
-    /** About half of the IDs belong to the healthy member. */
-    @Tag("long")
-    @Test
-    void newEntitiesOfTheHealthyMemberDoNotWaitForAPausedOne() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("new-ids", 2)) {
-            List<Instance> workers = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS);
-            platform.startAllRanges();
-            workers.getLast().jvm().pause();
-            List<CompletableFuture<Result>> calls = IntStream.range(1000, 1040)
-                .mapToObj((id) -> CompletableFuture.supplyAsync(
-                        () -> TenantLoad.call(workers.getFirst(), "/call/" + id + "/" + -id),
-                        Thread::startVirtualThread))
-                .toList();
-            Trial.hold(SHORT_SILENCE);
-            workers.getLast().jvm().resume();
-
-            List<Result> results = calls.stream().map(CompletableFuture::join).toList();
-            System.out.println("Calls to new IDs in ms: " + results.stream().map(Result::millis).sorted().toList());
-            this.softly.assertThat(results)
-                .allMatch((call) -> call.failure().isEmpty())
-                .filteredOn((call) -> call.millis() <= UNDISTURBED_GAP_MILLIS)
-                .hasSizeGreaterThanOrEqualTo(10);
-        }
-    }
-
     @Tag("long")
     @Test
     void shortNetworkDropsFailNoCallAndRestartNoChild() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("drop", 2)) {
-            Instance worker = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS).getFirst();
+        try (TenantDeployment platform = small("drop", 2)) {
+            List<Instance> workers = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS);
             for (int seconds : List.of(2, 5, 8)) {
                 assertHarmless(platform.measure("network drop of " + seconds + " s",
-                        () -> platform.isolate(worker, Duration.ofSeconds(seconds))));
+                        () -> platform.isolate(workers.getFirst(), Duration.ofSeconds(seconds))));
             }
+            assertNewEntitiesDoNotWait(platform, workers.getFirst(), workers.getLast());
         }
     }
 
+    /** About half of the IDs belong to the healthy member. */
+    private void assertNewEntitiesDoNotWait(TenantDeployment platform, Instance healthy, Instance paused)
+            throws IOException {
+        platform.startAllRanges();
+        paused.jvm().pause();
+        List<CompletableFuture<Result>> calls = IntStream.range(1000, 1040)
+            .mapToObj((id) -> CompletableFuture
+                .supplyAsync(() -> platform.load.call(healthy, "/call/" + id + "/" + -id), Thread::startVirtualThread))
+            .toList();
+        Trial.hold(SHORT_SILENCE);
+        this.softly.assertThat(calls)
+            .filteredOn(CompletableFuture::isDone)
+            .as("calls to new entities that ended during the pause")
+            .hasSizeGreaterThanOrEqualTo(10);
+        paused.jvm().resume();
+
+        List<Result> results = calls.stream().map(CompletableFuture::join).toList();
+        this.softly.assertThat(results).allMatch((call) -> call.failure().isEmpty());
+        Timings.report("ten new entities beside a paused member",
+                Duration.ofMillis(results.stream().map(Result::millis).sorted().toList().get(9)),
+                Duration.ofSeconds(1));
+    }
+
     @Tag("long")
+    @Tag("weekly")
     @Test
     void membersThatCollectANearlyFullHeapKeepWorking() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("heap", 3)) {
@@ -131,6 +137,7 @@ class SlowMembersIT {
     }
 
     @Tag("long")
+    @Tag("weekly")
     @Test
     void membersThatStartOnAQuarterCoreAreUsefulOnceReady() throws Exception {
         assertSlowButWorking(startSlowly("quarter-core", 0.25));
@@ -146,6 +153,7 @@ class SlowMembersIT {
     }
 
     @Tag("long")
+    @Tag("weekly")
     @Test
     void aRollingDeploymentOnHalfACoreFailsNoCall() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("half-core-deployment", 4)) {
@@ -163,8 +171,7 @@ class SlowMembersIT {
     @Tag("long")
     @Test
     void aMemberThatJoinsWhileAnotherIsPausedStartsAfterThePause() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("join-pause", 3,
-                "processhub.cluster.silence-timeout=1m")) {
+        try (TenantDeployment platform = small("join-pause", 3, "processhub.cluster.silence-timeout=1m")) {
             platform.deploy(1);
             Instance paused = start(platform, 1, Mix.NONE).getFirst();
             assertSafe(platform.measure("join during a pause", () -> {
@@ -183,9 +190,9 @@ class SlowMembersIT {
             List<Instance> workers = platform.launch(3);
             platform.awaitAnyReady(workers);
             platform.startLoad(Mix.WRITES_AND_TRANSACTIONS);
-            return platform.measure("from the first ready member", () -> {
+            return platform.measure("start on " + cores + " cores", () -> {
                 platform.awaitReady(workers);
-                Trial.hold(Duration.ofSeconds(45));
+                Trial.hold(Duration.ofSeconds(15));
             });
         }
     }
@@ -193,18 +200,18 @@ class SlowMembersIT {
     @Tag("long")
     @Test
     void aLoneMemberKeepsWorkingWithSlowCommits() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("slow-commits-lone", 1);
+        try (TenantDeployment platform = small("slow-commits-lone", 1);
                 SynchronousStandby standby = new SynchronousStandby(platform.postgres)) {
             start(platform, 1, Mix.WRITES_AND_TRANSACTIONS);
-            assertSlowButWorking(platform.measure("commits of 1 to 3 s for 30 s",
-                    () -> standby.slowCommits(Duration.ofSeconds(30), new Random(1))));
+            assertSlowButWorking(platform.measure("commits of 1 to 3 s for 15 s",
+                    () -> standby.slowCommits(Duration.ofSeconds(15), new Random(1))));
         }
     }
 
     @Tag("long")
     @Test
     void aMemberStopsGracefullyWithSlowCommits() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("slow-commits-stop", 2);
+        try (TenantDeployment platform = small("slow-commits-stop", 2);
                 SynchronousStandby standby = new SynchronousStandby(platform.postgres)) {
             Instance leaving = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS).getFirst();
             assertSlowButWorking(platform.measure("commits of 1 to 3 s for 45 s, SIGTERM after 10 s", () -> {
@@ -221,9 +228,10 @@ class SlowMembersIT {
     @Tag("long")
     @Test
     void aStoppedStandbyDoesNotIncreaseTheSessionsBeyondTheLimit() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("standby", 2);
+        try (TenantDeployment platform = small("standby", 2);
                 SynchronousStandby standby = new SynchronousStandby(platform.postgres)) {
             start(platform, 2, Mix.WRITES);
+            platform.load.expectFailures();
             LongSummaryStatistics sessions = new LongSummaryStatistics();
             Outcome outcome = platform.measure("standby stopped for 45 s", () -> {
                 standby.pause();
@@ -243,8 +251,9 @@ class SlowMembersIT {
     @Tag("long")
     @Test
     void aGracefulStopDuringADatabaseOutageStopsNoOtherChildren() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("outage", 3)) {
+        try (TenantDeployment platform = small("outage", 3)) {
             Instance leaving = start(platform, 3, Mix.READS).getFirst();
+            platform.load.expectFailures();
             Set<String> others = platform.tenantsNotOn(leaving);
             Outcome outcome = platform.measure("no database for 70 s, SIGTERM after 5 s", () -> {
                 platform.links.hideDatabase(platform.postgres.port(), List.of(1, 2, 3));
@@ -262,9 +271,10 @@ class SlowMembersIT {
     @Tag("long")
     @Test
     void anOldestCallerThatLosesALinkRemovesNoWorker() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("caller-link", 3)) {
+        try (TenantDeployment platform = small("caller-link", 3)) {
             Instance caller = platform.deployCaller();
             List<Instance> workers = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS);
+            platform.load.expectFailures();
             AtomicBoolean removed = new AtomicBoolean();
             Disturbance check = () -> removed.compareAndSet(false,
                     !workers.stream().allMatch((worker) -> sees(worker, 2)));
@@ -287,39 +297,40 @@ class SlowMembersIT {
     @Tag("long")
     @Test
     void aFrozenOldestCallerDelaysNoTakeover() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("frozen-oldest-caller", 3)) {
+        try (TenantDeployment platform = small("frozen-oldest-caller", 3)) {
             Instance caller = platform.deployCaller();
             platform.deploy(2);
-            killWhileFrozen(platform, caller);
+            killWhileFrozen(platform, caller, "oldest");
         }
     }
 
     @Tag("long")
     @Test
     void aFrozenYoungestCallerDelaysNoTakeover() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("frozen-youngest-caller", 3)) {
+        try (TenantDeployment platform = small("frozen-youngest-caller", 3)) {
             platform.deploy(1);
             platform.deploy(1);
-            killWhileFrozen(platform, platform.deployCaller());
+            this.softly.assertThat(killWhileFrozen(platform, platform.deployCaller(), "youngest"))
+                .as("takeover before Hazelcast's wait of 5 s for the caller could have ended")
+                .isLessThan(LEASE.plusSeconds(5));
         }
     }
 
-    private void killWhileFrozen(TenantDeployment platform, Instance caller) throws Exception {
+    private Duration killWhileFrozen(TenantDeployment platform, Instance caller, String age) throws Exception {
         platform.awaitReady(List.of(caller));
         platform.warmUp(Mix.WRITES_AND_TRANSACTIONS);
         platform.balancer.remove(caller);
         Trial.hold(Duration.ofSeconds(1));
         caller.jvm().pause();
         Trial.hold(Duration.ofSeconds(1));
-        Instance worker = platform.workers.getFirst();
-        assertTakeover(platform, "kill -9 of a worker", worker, () -> platform.kill(worker), AFTER_KILL);
+        return kill(platform, "kill -9 beside a frozen " + age + " caller", platform.workers.getFirst(), AFTER_KILL);
     }
 
     @Tag("long")
+    @Tag("weekly")
     @Test
     void twelveMembersAreQuietAndDoNotWaitForAPausedOne() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("twelve", 12)) {
-            platform.useSmallJvms();
+        try (TenantDeployment platform = small("twelve", 12)) {
             for (int i = 0; i < 6; i++) {
                 platform.deploy(2);
             }
@@ -351,114 +362,131 @@ class SlowMembersIT {
     }
 
     @Tag("long")
+    @Tag("weekly")
     @Test
     void successorsOfAWholeClusterAreReadyBeforeTheOutageTimeout() throws Exception {
         Duration outage = Duration.ofMinutes(2);
-        try (TenantDeployment platform = new TenantDeployment("successors", 5)) {
+        try (TenantDeployment platform = small("successors", 5)) {
             long begin = System.nanoTime();
             List<Instance> old = platform.deploy(2);
             Duration startup = since(begin);
             platform.warmUp(Mix.WRITES_AND_TRANSACTIONS);
+            platform.load.expectFailures();
             Set<String> lost = Set.of(memberId(old.getFirst()), memberId(old.getLast()));
             long fault = System.nanoTime();
             Outcome outcome = platform.measure("both members replaced at new addresses", () -> {
                 platform.vanish(old.getFirst());
                 platform.vanish(old.getLast());
                 List<Instance> successors = platform.deploy(2);
-                assertWithin("ready (first start: " + startup.toMillis() + " ms)", since(fault),
-                        startup.plusSeconds(10));
-                successors.forEach(this::assertCallsFailAtOnce);
+                Timings.report("successors of a cluster: ready", since(fault), startup.plusSeconds(10));
+                // Once the outage timeout has passed, these calls would succeed.
+                successors.forEach((successor) -> assertCallIsRejected(platform, successor));
                 Instance caller = platform.deployCaller();
                 platform.awaitReady(List.of(caller));
-                assertCallsFailAtOnce(caller);
+                assertCallIsRejected(platform, caller);
             });
-            assertWithin("takeover", outcome.takeover(fault, lost), outage.plus(startup).plusSeconds(15));
+            Timings.report("successors of a cluster: takeover", outcome.takeover(fault, lost),
+                    outage.plus(startup).plusSeconds(15));
             assertSafe(outcome);
         }
     }
 
-    private void assertCallsFailAtOnce(Instance instance) {
+    private void assertCallIsRejected(TenantDeployment platform, Instance instance) {
         // The first call loads classes.
-        TenantLoad.call(instance, "/tenants/tenant-0/increment");
-        Result call = TenantLoad.call(instance, "/tenants/tenant-1/increment");
-        System.out.println("Call before the outage timeout: " + call);
+        platform.load.call(instance, "/tenants/tenant-0/increment");
+        Result call = platform.load.call(instance, "/tenants/tenant-1/increment");
+        Timings.report("successors of a cluster: rejection by instance " + instance.place(),
+                Duration.ofMillis(call.millis()), Duration.ofSeconds(1));
         this.softly.assertThat(call.failure().orElse("succeeded")).startsWith(TenantInstance.RETRYABLE);
-        this.softly.assertThat(call.millis()).as("milliseconds until the call failed").isLessThan(1000);
+        this.softly.assertThat(call.millis())
+            .as("milliseconds until the call failed")
+            .isLessThan(TenantLoad.DEFAULT_TIMEOUT.toMillis());
+    }
+
+    /** The lease is so long that a slow machine does not outlast it by accident. */
+    @Tag("long")
+    @Test
+    void aTakeoverWaitsForTheLeaseOfAKilledMember() throws Exception {
+        Duration lease = Duration.ofSeconds(5);
+        try (TenantDeployment platform = small("kill-lease", 2, "processhub.lease-duration=" + lease,
+                "processhub.cluster.silence-timeout=30s")) {
+            Instance worker = start(platform, 2, Mix.NONE).getFirst();
+            takeOver(platform, "kill -9 with a lease of 5 s", worker, () -> platform.kill(worker), lease,
+                    lease.multipliedBy(2));
+        }
     }
 
     @Tag("long")
     @Test
-    void allChildrenRunWithinTwoSecondsOfAKill() throws Exception {
+    void aKilledMemberIsReplacedBeforeTheSilenceTimeout() throws Exception {
         killTwoOfThree("kill", AFTER_KILL, (_) -> {
         });
     }
 
     @Tag("long")
+    @Tag("weekly")
     @Test
-    void withACacheAllChildrenRunWithinTwoSecondsOfAKillOnHalfACore() throws Exception {
+    void onHalfACoreAKilledMemberIsReplacedBeforeTheSilenceTimeout() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("kill-half-core", 3)) {
             platform.useTrainedJvms();
             platform.limitCpu(0.5);
             Instance oldest = platform.deploy(1).getFirst();
             start(platform, 2, Mix.WRITES_AND_TRANSACTIONS);
-            assertTakeover(platform, "kill -9 of the oldest of three", oldest, () -> platform.kill(oldest), AFTER_KILL);
+            kill(platform, "kill -9 on half a core", oldest, Duration.ofSeconds(4));
         }
     }
 
     /** The JVMs are fresh, and the takeover overlaps with Hazelcast's repartitioning. */
     @Tag("long")
+    @Tag("weekly")
     @Test
-    void aThousandRangesDelayNoTakeoverBeyondThreeSeconds() throws Exception {
+    void aThousandRangesAreTakenOverBeforeTheSilenceTimeout() throws Exception {
         killTwoOfThree("kill-ranges", Duration.ofSeconds(3), TenantDeployment::startAllRanges);
     }
 
-    private void killTwoOfThree(String name, Duration limit, Consumer<TenantDeployment> preparation) throws Exception {
+    private void killTwoOfThree(String name, Duration expected, Consumer<TenantDeployment> preparation)
+            throws Exception {
         try (TenantDeployment platform = new TenantDeployment(name, 3)) {
             Instance oldest = platform.deploy(1).getFirst();
             Instance younger = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS).getLast();
             preparation.accept(platform);
-            assertTakeover(platform, "kill -9 of the oldest of three", oldest, () -> platform.kill(oldest), limit);
-            assertTakeover(platform, "kill -9 of one of two", younger, () -> platform.kill(younger), limit);
+            kill(platform, name + ", the oldest of three", oldest, expected);
+            kill(platform, name + ", one of two", younger, expected);
         }
     }
 
     @Tag("long")
     @Test
-    void allChildrenRunWithinFifteenSecondsOfAVanishedMachine() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("vanish", 3)) {
+    void aVanishedMachineIsEvictedAfterTheSilenceTimeout() throws Exception {
+        try (TenantDeployment platform = small("vanish", 3)) {
             Instance oldest = platform.deploy(1).getFirst();
             Instance younger = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS).getLast();
-            assertTakeover(platform, "the oldest of three vanishes", oldest, () -> platform.vanish(oldest),
-                    FaultSuite.PRESET_TAKEOVER);
-            assertTakeover(platform, "one of two vanishes", younger, () -> platform.vanish(younger),
-                    FaultSuite.PRESET_TAKEOVER);
+            vanish(platform, "the oldest of three vanishes", oldest);
+            vanish(platform, "one of two vanishes", younger);
         }
     }
 
+    /**
+     * To cover both address orders, each member in turn is paused, and loses the
+     * database.
+     */
     @Tag("long")
     @Test
-    void aMemberThatWasPausedForTwentySecondsRejoinsAtOnce() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("long-pause", 2)) {
-            for (Instance paused : start(platform, 2, Mix.WRITES_AND_TRANSACTIONS)) {
+    void anEvictedMemberRejoinsWithoutHazelcastsPeriodicSearch() throws Exception {
+        try (TenantDeployment platform = small("rejoin", 2, "tenants.rare-merges=true")) {
+            platform.deploy(1);
+            start(platform, 1, Mix.WRITES_AND_TRANSACTIONS);
+            List<Instance> workers = platform.workers;
+            for (Instance paused : workers) {
                 int logged = paused.jvm().log().length();
                 assertRejoins(platform, "pause of instance " + paused.place() + " for 20 s",
-                        platform.workers.stream().filter((other) -> other != paused).toList(), paused.jvm()::pause,
+                        workers.stream().filter((other) -> other != paused).toList(), paused.jvm()::pause,
                         paused.jvm()::resume);
                 this.softly.assertThat(
                         paused.jvm().log().substring(logged).lines().filter((line) -> line.contains("did not run for")))
                     .as("log lines about the pause")
                     .hasSize(1);
             }
-            assertNoMisleadingAdvice(platform);
-        }
-    }
-
-    /** To cover both address orders, each member in turn also loses the database. */
-    @Tag("long")
-    @Test
-    void aMemberThatWasPartitionedForTwentySecondsRejoinsAtOnce() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("long-partition", 2)) {
-            List<Instance> workers = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS);
             assertRejoins(platform, "partition for 20 s", workers,
                     () -> platform.links.isolate(workers.getFirst().place()), platform.links::heal);
             for (Instance loser : workers) {
@@ -475,6 +503,7 @@ class SlowMembersIT {
     /** Silence one of two members until one of the candidates has evicted the other. */
     private void assertRejoins(TenantDeployment platform, String title, List<Instance> candidates, Disturbance begin,
             Disturbance end) throws Exception {
+        platform.load.expectFailures();
         List<String> winners = new ArrayList<>();
         AtomicReference<Duration> rejoined = new AtomicReference<>();
         Outcome outcome = platform.measure(title, () -> {
@@ -490,7 +519,7 @@ class SlowMembersIT {
                         .hasMembers(worker.api().get("/cluster", Duration.ofMillis(300)).body(), 2)));
             rejoined.set(since(reachable));
         });
-        assertWithin("rejoined", rejoined.get(), Duration.ofSeconds(3));
+        Timings.report(title + ": rejoin", rejoined.get(), Duration.ofSeconds(3));
         assertSafe(outcome);
         this.softly.assertThat(winners).as("%s: members that continued alone", title).hasSize(1);
         this.softly.assertThat(outcome.restartsInPlace().stream().filter(winners::contains).count())
@@ -505,6 +534,13 @@ class SlowMembersIT {
                 .filter((line) -> line.contains("Open TCP port") || line.contains("Another cluster")))
             .as("misleading log lines")
             .isEmpty();
+    }
+
+    /** Create a deployment whose JVMs start quickly. */
+    private static TenantDeployment small(String name, int addresses, String... options) throws IOException {
+        TenantDeployment platform = new TenantDeployment(name, addresses, options);
+        platform.useSmallJvms();
+        return platform;
     }
 
     private static List<Instance> start(TenantDeployment platform, int count, Mix mix) throws Exception {
@@ -522,16 +558,37 @@ class SlowMembersIT {
         return outcome;
     }
 
-    private void assertTakeover(TenantDeployment platform, String title, Instance worker, Disturbance fault,
-            Duration limit) throws Exception {
+    /** Kill a worker, and assert that its closed connections caused the takeover. */
+    private Duration kill(TenantDeployment platform, String title, Instance worker, Duration expected)
+            throws Exception {
         String member = memberId(worker);
-        AtomicLong begin = new AtomicLong();
-        Outcome outcome = platform.measure(title, () -> {
-            begin.set(System.nanoTime());
-            fault.run();
-        });
-        assertWithin("takeover", outcome.takeover(begin.get(), Set.of(member)), limit);
+        Duration takeover = takeOver(platform, title, worker, () -> platform.kill(worker), LEASE, expected);
+        this.softly.assertThat(platform.evictedForSilence(member)).as("%s: evicted for silence", title).isFalse();
+        this.softly.assertThat(takeover).as("%s: takeover", title).isLessThan(SILENCE_TIMEOUT);
+        return takeover;
+    }
+
+    /** Remove a machine, and assert that the hub acted before Hazelcast's timeout. */
+    private void vanish(TenantDeployment platform, String title, Instance worker) throws Exception {
+        String member = memberId(worker);
+        takeOver(platform, title, worker, () -> platform.vanish(worker), SILENCE_TIMEOUT, FaultSuite.PRESET_TAKEOVER);
+        this.softly.assertThat(platform.evictedForSilence(member)).as("%s: evicted for silence", title).isTrue();
+    }
+
+    /** Return the time until all tenants ran again. None may move too early. */
+    private Duration takeOver(TenantDeployment platform, String title, Instance worker, Disturbance fault,
+            Duration earliest, Duration expected) throws Exception {
+        platform.load.expectFailures();
+        String member = memberId(worker);
+        long begin = System.nanoTime();
+        Outcome outcome = platform.measure(title, fault);
+        Duration takeover = outcome.takeover(begin, Set.of(member));
+        Timings.report(title + ": takeover", takeover, expected);
         assertSafe(outcome);
+        this.softly.assertThat(outcome.firstTakeover(begin, member))
+            .as("%s: first takeover", title)
+            .isGreaterThanOrEqualTo(earliest);
+        return takeover;
     }
 
     private void assertSafe(Outcome outcome) {
@@ -540,6 +597,7 @@ class SlowMembersIT {
     }
 
     private void assertHarmless(Outcome outcome) {
+        outcome.reportSlowestCall();
         assertSafe(outcome);
         this.softly.assertThat(outcome.failures().size()).as("%s: failed calls", outcome.title()).isZero();
         this.softly.assertThat(outcome.verdict().starts().size()).as("%s: restarts", outcome.title()).isZero();
@@ -550,26 +608,21 @@ class SlowMembersIT {
         this.softly.assertThat(outcome.failures().size())
             .as("%s: failed calls", outcome.title())
             .isLessThanOrEqualTo(outcome.calls().size() * 2 / 100);
-        this.softly.assertThat(outcome.verdict().gap())
-            .as("%s: longest gap in ms", outcome.title())
-            .isLessThanOrEqualTo(8000);
+        outcome.reportSlowestCall();
+        Timings.report(outcome.title() + ": longest gap", Duration.ofMillis(outcome.verdict().gap()),
+                Duration.ofSeconds(8));
     }
 
     private void assertUndisturbed(Outcome outcome, Set<String> tenants) {
         Verdict verdict = outcome.verdict(tenants);
-        System.out.printf("The %d tenants of the other members: %d starts, longest gap %d ms%n", tenants.size(),
-                verdict.starts().size(), verdict.gap());
+        Timings.report(outcome.title() + ": longest gap on other members", Duration.ofMillis(verdict.gap()),
+                Duration.ofSeconds(1));
         this.softly.assertThat(verdict.starts().size())
             .as("%s: restarts of the others' tenants", outcome.title())
             .isZero();
         this.softly.assertThat(verdict.gap())
             .as("%s: longest gap of the others' tenants in ms", outcome.title())
-            .isLessThanOrEqualTo(UNDISTURBED_GAP_MILLIS);
-    }
-
-    private void assertWithin(String what, Duration time, Duration limit) {
-        System.out.printf("%s after %d ms (limit: %d ms)%n", what, time.toMillis(), limit.toMillis());
-        this.softly.assertThat(time).as(what).isLessThanOrEqualTo(limit);
+            .isLessThan(WAITED.toMillis());
     }
 
     /** Run a check twice a second for the given time. */

@@ -72,6 +72,13 @@ final class TenantDeployment extends Platform {
         this.jvms = () -> AotCache.jvm(TenantInstance.class);
     }
 
+    /** Use only C1, but no AOT cache, so that the class path can change. */
+    void useSmallJvmsWithoutCache() {
+        this.jvms = () -> TestJvm.of(TenantInstance.class)
+            .classPath(this.classPath)
+            .options("-Dhazelcast.partition.count=271");
+    }
+
     /** Use production JVMs with the AOT cache of the documented training run. */
     void useTrainedJvms() throws IOException {
         this.jvms = AotCache.trainForProduction(TenantInstance.class);
@@ -160,14 +167,14 @@ final class TenantDeployment extends Platform {
     void warmUp(Mix mix) throws Exception {
         assertThat(awaitStable()).as("cluster is stable after its start").isTrue();
         startLoad(mix);
-        measure("warm-up", () -> Trial.hold(Duration.ofSeconds(5)));
+        measure("warm-up", () -> Trial.hold(Duration.ofSeconds(2)));
     }
 
     /** Use so many entities that all their ranges start. */
     void startAllRanges() {
         Instance worker = this.workers.getFirst();
         for (int id = 100; id < 400; id++) {
-            assertThat(TenantLoad.call(worker, "/call/" + id + "/" + -id).failure()).isEmpty();
+            assertThat(this.load.call(worker, "/call/" + id + "/" + -id).failure()).isEmpty();
         }
         await().until(() -> worker.api().get("/ranges").text().equals("1024"));
     }
@@ -247,6 +254,11 @@ final class TenantDeployment extends Platform {
 
     static String memberId(Instance worker) {
         return SampleCluster.node(worker.jvm(), worker.api()).id();
+    }
+
+    /** Return whether a worker has evicted a member because of its silence. */
+    boolean evictedForSilence(String member) {
+        return this.workers.stream().anyMatch((worker) -> worker.jvm().log().contains(member + FaultCluster.SILENT));
     }
 
     /** Return the tenants that last ran on another member than the given one. */

@@ -1,5 +1,6 @@
 package io.processhub.sample;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,12 @@ import io.processhub.sample.Platform.Instance;
  */
 final class TenantLoad implements AutoCloseable {
 
+    /** The hub's default timeout of a call. */
+    static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
+    /** A call that is only slow succeeds within this time, whereas a lost one fails. */
+    static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
+
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -32,6 +39,8 @@ final class TenantLoad implements AutoCloseable {
     private final LoadBalancer balancer;
 
     private volatile Mix mix = Mix.NONE;
+
+    private volatile Duration timeout = LONG_TIMEOUT;
 
     private int sequence;
 
@@ -75,6 +84,11 @@ final class TenantLoad implements AutoCloseable {
         this.mix = mix;
     }
 
+    /** Use the default timeout from now on, so that expected failures end sooner. */
+    void expectFailures() {
+        this.timeout = DEFAULT_TIMEOUT;
+    }
+
     private void send() {
         Mix current = this.mix;
         if (current == Mix.NONE) {
@@ -97,11 +111,12 @@ final class TenantLoad implements AutoCloseable {
         }
     }
 
-    static Result call(Instance instance, String path) {
+    Result call(Instance instance, String path) {
         long begin = System.nanoTime();
         Optional<String> failure;
         try {
-            Api.Response response = instance.api().post(path, "text/plain", "");
+            Api.Response response = instance.api()
+                .post(path + "?timeout=" + this.timeout, LONG_TIMEOUT.plusSeconds(30));
             failure = (response.status() == 200) ? Optional.empty() : Optional.of(response.text());
         }
         catch (RuntimeException ex) {

@@ -25,13 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 final class Trial {
 
-    /** The members' heartbeat timeout, and the interval at which they check it. */
-    private static final Duration SILENCE_DETECTION = Duration.ofSeconds(6);
-
-    /** Maximum time to wait for the cluster to recover. */
-    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
-
-    private static final Duration TO_BE_CALLED = Duration.ofSeconds(5);
+    /** How long to wait for a step before it counts as never happening. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     final FaultCluster cluster;
 
@@ -40,6 +35,8 @@ final class Trial {
     private final long begin = System.nanoTime();
 
     private final long errors;
+
+    private final Set<String> earlierLog;
 
     private long faultStart = this.begin;
 
@@ -53,6 +50,7 @@ final class Trial {
         this.cluster = cluster;
         this.places = cluster.oldestFirst();
         this.errors = cluster.errors();
+        this.earlierLog = cluster.log().collect(Collectors.toSet());
     }
 
     /** An action on a single member. */
@@ -94,6 +92,20 @@ final class Trial {
         this.healed = System.nanoTime();
     }
 
+    /** Assert that no timeout was needed, because the members' connections closed. */
+    void assertNotRemovedForSilence(List<Integer> ages) {
+        for (int place : places(ages)) {
+            String evicted = this.cluster.node(place).id() + FaultCluster.SILENT;
+            String suspected = "Suspecting Member [" + Net.address(place) + "]";
+            assertThat(this.cluster.log()
+                .filter((line) -> !this.earlierLog.contains(line))
+                .filter((line) -> line.contains(evicted)
+                        || (line.contains(suspected) && line.contains("has not sent any heartbeats"))))
+                .as("timeouts of a killed member")
+                .isEmpty();
+        }
+    }
+
     void split(BlockMode refusal, List<List<Integer>> groups) throws IOException {
         cut(refusal, Route.between(groups.stream().map(this::places).toList()));
     }
@@ -121,7 +133,7 @@ final class Trial {
     }
 
     private static void hold(long begin, Duration time) {
-        await(time.plusSeconds(5)).pollInterval(Duration.ofMillis(10))
+        await(time.plus(TIMEOUT)).pollInterval(Duration.ofMillis(10))
             .until(() -> System.nanoTime() - begin >= time.toNanos());
     }
 
@@ -131,7 +143,7 @@ final class Trial {
     void awaitTakeover(List<Integer> ages) {
         Set<String> ids = this.cluster.ids(places(ages));
         try {
-            await(Duration.ofSeconds(30)).until(() -> called(ids).equals(this.cluster.monitors));
+            await(TIMEOUT).until(() -> called(ids).equals(this.cluster.monitors));
             this.takenOver = this.cluster.monitors.stream()
                 .mapToLong((monitor) -> firstCall(monitor, ids))
                 .max()
@@ -144,7 +156,7 @@ final class Trial {
 
     /** Wait until one of the given groups runs every monitor, and return it. */
     List<Integer> awaitWinner(List<List<Integer>> groups) {
-        await(Duration.ofSeconds(30)).until(() -> groups.stream().anyMatch(this::callsAll));
+        await(TIMEOUT).until(() -> groups.stream().anyMatch(this::callsAll));
         List<Integer> winner = groups.stream().filter(this::callsAll).findFirst().orElseThrow();
         awaitTakeover(winner);
         return winner;
@@ -201,18 +213,15 @@ final class Trial {
 
     /**
      * Under a quorum strategy, assert that the given members reject starts and stops with
-     * a reason. Waits briefly, because their monitors may be taken over just before they
-     * report the loss of quorum.
+     * a reason. Waits, because their monitors may be taken over just before they report
+     * the loss of quorum.
      */
     void assertRejected(List<Integer> ages) {
         if (this.cluster.needsQuorum()) {
             String monitor = this.cluster.monitors.iterator().next();
             // Requests wait until the member learns of its eviction. That can follow the
             // takeover if only the other members' connections have been closed.
-            Duration eviction = (this.cluster.usesPreset() ? FaultSuite.PRESET_TAKEOVER : SILENCE_DETECTION)
-                .minusNanos(System.nanoTime() - this.faultStart);
-            Duration timeout = NoQuorumAssertions.AT_MOST.plus(eviction.isPositive() ? eviction : Duration.ZERO);
-            places(ages).forEach((place) -> await(timeout)
+            places(ages).forEach((place) -> await(TIMEOUT)
                 .until(() -> this.cluster.node(place).api().get("/actuator/health").status() == 503));
             places(ages).forEach((place) -> NoQuorumAssertions.assertAllOf(this.cluster.node(place).api(), monitor));
         }
@@ -222,7 +231,7 @@ final class Trial {
     FaultReport end(String strategy, Fault fault, StateCheck states) {
         boolean whole = true;
         try {
-            await(RECOVERY_TIMEOUT).ignoreExceptions().until(this.cluster::isHealthy);
+            await(TIMEOUT).ignoreExceptions().until(this.cluster::isHealthy);
         }
         catch (ConditionTimeoutException ex) {
             whole = false;
@@ -242,8 +251,7 @@ final class Trial {
      */
     private void awaitCalls(long since) {
         try {
-            await(TO_BE_CALLED)
-                .until(() -> this.cluster.target.callsAfter(since).children().equals(this.cluster.monitors));
+            await(TIMEOUT).until(() -> this.cluster.target.callsAfter(since).children().equals(this.cluster.monitors));
         }
         catch (ConditionTimeoutException ex) {
             Set<String> lost = new TreeSet<>(this.cluster.monitors);

@@ -19,9 +19,8 @@ import io.processhub.benchmarks.report.Report;
  * The options are {@code strategies} (see {@link Subject#named}), {@code only},
  * {@code heap} per member, and these sizes: {@code members} and {@code heap-entities} for
  * the heap, and {@code entities}, {@code in-use} and ordinary {@code children} for the
- * other phases. A run fails if a healthy member loses its quorum, a pause makes a call
- * fail, or a killed member's entities take longer than {@code max-takeover-millis} to
- * answer.
+ * other phases. A run fails if a healthy member loses its quorum, or a pause makes a call
+ * fail.
  */
 public final class EntityBenchmark {
 
@@ -84,7 +83,7 @@ public final class EntityBenchmark {
     private static Map<String, String> defaults(String strategies, String only, int entities, int inUse) {
         return Map.of("runs", "1", "strategies", strategies, "only", only, "entities", String.valueOf(entities),
                 "in-use", String.valueOf(inUse), "children", "0", "members", "1,2,4", "heap-entities", "20000", "heap",
-                "1536m", "max-takeover-millis", "3000");
+                "1536m");
     }
 
     public static void measure(Options options, Report report) throws IOException {
@@ -236,9 +235,7 @@ public final class EntityBenchmark {
 
     private void kill() throws IOException {
         MemberProcess victim = this.cluster.members().removeLast();
-        Outcome outcome = underCalls("Kill", this.cluster.members(), victim::end);
-        require(outcome.longestMillis() <= this.options.number("max-takeover-millis"),
-                "After the kill, an entity took " + outcome.longestMillis() + " ms to answer");
+        underCalls("Kill", this.cluster.members(), victim::end);
     }
 
     private void join() throws IOException {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.Map;
 import io.processhub.examples.chat.ChatApplication;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TestJvm;
+import io.processhub.support.Timings;
 import io.processhub.test.FreePorts;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterEach;
@@ -77,7 +79,7 @@ class ChatPageJvmTest {
                 for (int member : List.of(owner, survivor)) {
                     balancer.switchTo(member);
                     page.evaluate("seen.drafts = []");
-                    assertWithinASecond(page, "drafts", 15);
+                    awaitUpdates(page, "drafts", 15);
                     assertThat(page.text("#draft")).startsWith(beginning);
                 }
 
@@ -93,7 +95,7 @@ class ChatPageJvmTest {
                     assertThat(page.text("#answer")).isEmpty();
                     ask(page, words);
                 }
-                assertWithinASecond(page, "cancellations", 3);
+                awaitUpdates(page, "cancellations", 3);
                 page.awaitText("#outcome", "COMPLETED");
                 page.awaitText("#answer", survivor + ":");
             }
@@ -118,11 +120,12 @@ class ChatPageJvmTest {
         page.evaluate("question.value = " + words + "; ask.click()");
     }
 
-    /** The median allows for a busy machine. */
-    private static void assertWithinASecond(BrowserPage page, String delays, int count) {
+    /** Wait for updates of an answer that never ends, and report their median delay. */
+    private static void awaitUpdates(BrowserPage page, String delays, int count) {
         await().atMost(BrowserPage.TIMEOUT).until(() -> page.evaluate("seen." + delays).size() >= count);
         List<Long> millis = page.evaluate("seen." + delays).valueStream().map(JsonNode::asLong).sorted().toList();
-        assertThat(millis.get(millis.size() / 2)).as("the delays of %s: %s", delays, millis).isLessThan(1000L);
+        Timings.report("chat page: delay of " + delays, Duration.ofMillis(millis.get(millis.size() / 2)),
+                Duration.ofSeconds(1));
     }
 
 }

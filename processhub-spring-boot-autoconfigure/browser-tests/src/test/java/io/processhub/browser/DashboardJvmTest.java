@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -259,14 +258,14 @@ class DashboardJvmTest {
 
     @Test
     @Order(3)
-    void killAppearsWithinSeconds() throws Exception {
+    void killAppearsWithoutAReload() throws Exception {
         BrowserPage ofThird = this.browser.page();
         ofThird.open("http://127.0.0.1:" + this.thirdPort + Shop.PAGE);
         ofThird.awaitText("#live", "Live");
         this.page.open(url("#/overview"));
         this.page.awaitText("#totals", "on 3 members");
         this.third.kill();
-        await().atMost(Duration.ofSeconds(15)).until(() -> this.page.text("#totals").endsWith("on 2 members"));
+        await().atMost(BrowserPage.TIMEOUT).until(() -> this.page.text("#totals").endsWith("on 2 members"));
         ofThird.awaitText("#banner", "Connection lost");
         assertThat(ofThird.text("#live")).isEqualTo("Not live");
         assertThat(ofThird.count("main button:not([aria-disabled])")).isZero();
