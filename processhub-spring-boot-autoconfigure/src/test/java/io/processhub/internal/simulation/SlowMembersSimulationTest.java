@@ -1,6 +1,7 @@
 package io.processhub.internal.simulation;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,17 +11,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.coordination.LeaseSettings;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.quorum.LoneVoterArbiter;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
+import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,6 +128,12 @@ class SlowMembersSimulationTest {
                 });
                 this.stage.simulation().invariants().check();
             }
+        }
+
+        long millisUntil(BooleanSupplier condition) {
+            Instant begin = this.stage.simulation().scheduler().now();
+            assertThat(this.stage.advanceUntil(30_000, condition)).as("the awaited state").isTrue();
+            return Duration.between(begin, this.stage.simulation().scheduler().now()).toMillis();
         }
 
         boolean allRunWithin(int millis) {
@@ -474,6 +484,53 @@ class SlowMembersSimulationTest {
             assertThat(nodes.stream().map(SimNode::changes).toList()).isEqualTo(changes);
             assertThat(nodes).allMatch((node) -> node.running().size() == 1);
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "database, 2000", "majority, 1500", "static, 1500" })
+    void takeoverAfterAKillWaitsOnlyForTheLease(String strategy, long most) {
+        // The seed selects the victim, which includes the oldest member.
+        Seeds.run(3, (seed) -> {
+            Tenants tenants = new Tenants(seed, strategy(strategy), 3);
+            SimNode victim = tenants.nodes().get(Math.floorMod(seed, 3));
+            long lease = victim.leaseLeft().toMillis();
+            tenants.stage.simulation().kill(victim);
+            // The victim's clock may run 3% fast.
+            assertThat(tenants.millisUntil(() -> tenants.allRunWithin(0))).isBetween(lease * 97 / 100, most);
+        });
+    }
+
+    /** With a database, the silent member renews its lease there until it is evicted. */
+    @ParameterizedTest
+    @CsvSource({ "database, 10500, 13500, 14000", "majority, 500, 1050, 12500", "static, 500, 1050, 12500" })
+    void aSilentMinorityStopsIsReplacedAndRejoinsOnTime(String strategy, long activeUntil, long inactiveBy,
+            long replacedBy) {
+        Seeds.run(3, (seed) -> {
+            Tenants tenants = new Tenants(seed, strategy(strategy), 3);
+            SimNode silent = tenants.nodes().get(Math.floorMod(seed, 3));
+            Sides sides = tenants.stage.simulation().sides();
+            int silence = (int) LeaseSettings.DEFAULT.removalTimeout().toMillis();
+            sides.split(List.of(silent), silence, silence + 1);
+            long inactive = tenants.millisUntil(() -> silent.active().isEmpty());
+            long replaced = inactive + tenants.millisUntil(() -> silent.active().isEmpty() && tenants.allRunWithin(0));
+            tenants.stage.advance(5000);
+            sides.merge();
+            long rejoined = tenants.millisUntil(() -> silent.quorum().held() && silent.members().size() == 3);
+            assertThat(inactive).as("inactive").isBetween(activeUntil, inactiveBy);
+            assertThat(replaced).as("replaced").isBetween(silence - 1500L, replacedBy);
+            assertThat(rejoined).as("rejoined").isLessThan(1000);
+            assertThat(tenants.millisUntil(() -> !silent.active().isEmpty() && tenants.allRunWithin(0)))
+                .as("runs children again")
+                .isLessThan(10_000);
+        });
+    }
+
+    private static PartitionToleranceStrategy strategy(String name) {
+        return switch (name) {
+            case "database" -> PRESET;
+            case "majority" -> new MajorityQuorum(3, true);
+            default -> new StaticQuorum(2, true);
+        };
     }
 
     @Test
