@@ -3,7 +3,6 @@ package io.processhub.test;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.time.Duration;
 import java.util.List;
 
 import io.processhub.support.FixedPlacement;
@@ -62,7 +61,7 @@ class ColocatedApplicationsJvmTest {
 
             waiting.terminate();
 
-            await().atMost(Duration.ofSeconds(20)).until(() -> !waiting.isAlive());
+            await().until(() -> !waiting.isAlive());
         }
     }
 

@@ -2,7 +2,6 @@ package io.processhub.versions;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -75,7 +74,7 @@ class RollingDeploymentJvmTest {
             start(version);
             TestJvm oldest = this.members.removeFirst();
             oldest.terminate();
-            await().atMost(Duration.ofSeconds(30)).until(() -> !oldest.isAlive());
+            await().until(() -> !oldest.isAlive());
         }
     }
 

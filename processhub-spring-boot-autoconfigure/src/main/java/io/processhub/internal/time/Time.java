@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Reads the system's time. {@link #nanos()} is for deadlines and periodic work, and a
  * test can advance it. {@link #leaseNanos()} is for safety, and always counts the real
@@ -20,6 +22,8 @@ public final class Time {
 
     private static final AtomicLong advanced = new AtomicLong();
 
+    private static volatile @Nullable Long frozenAt;
+
     private Time() {
     }
 
@@ -28,7 +32,8 @@ public final class Time {
     }
 
     public static long nanos() {
-        return leaseNanos() + advanced.get();
+        Long frozen = frozenAt;
+        return ((frozen != null) ? frozen : leaseNanos()) + advanced.get();
     }
 
     /** Return the value of {@link #nanos()} after a delay. */
@@ -49,6 +54,11 @@ public final class Time {
     /** Skip a wait in a test. Jobs that become due run within a second. */
     public static void advance(Duration duration) {
         advanced.addAndGet(duration.toNanos());
+    }
+
+    /** Prolong a wait in a test. While frozen, only {@link #advance} moves the time. */
+    public static void setFrozen(boolean frozen) {
+        frozenAt = frozen ? leaseNanos() : null;
     }
 
     /** Return the time by which leases expire and the event loop detects pauses. */

@@ -163,7 +163,7 @@ class HangingChildClusterTest {
             this.server.release();
             assertThat(calls.subList(0, 3)).map(CompletableFuture::join).containsOnly("done");
             await().untilAsserted(() -> assertThat(flood(hub, "a", 3))
-                .allSatisfy((call) -> assertThat(call).succeedsWithin(Duration.ofSeconds(5))));
+                .allSatisfy((call) -> assertThat(call).succeedsWithin(TestApplications.LONG)));
         });
     }
 

@@ -18,6 +18,7 @@ import io.processhub.internal.protocol.Effect.CallArbiter;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.support.PostgresServer;
+import io.processhub.support.TestApplications;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -81,6 +82,8 @@ class ArbiterConnectionTest {
         this.pool.setPassword("first");
         this.pool.setSchema(this.schema);
         this.pool.setMaximumPoolSize(1);
+        // An arbiter that waits for the exhausted pool never responds.
+        this.pool.setConnectionTimeout(Duration.ofHours(1).toMillis());
     }
 
     @AfterEach
@@ -206,11 +209,9 @@ class ArbiterConnectionTest {
                 + " and trim(query) = 'commit'", this.user);
     }
 
-    /** Wait for less than the 30 s for which the pool blocks when it is exhausted. */
     private void awaitResponse() {
-        await().atMost(Duration.ofSeconds(25))
-            .untilAsserted(() -> assertThat(this.arbiter.ask(new CallArbiter(-1, null, Duration.ZERO)))
-                .succeedsWithin(Duration.ofSeconds(5)));
+        await().untilAsserted(() -> assertThat(this.arbiter.ask(new CallArbiter(-1, null, Duration.ZERO)))
+            .succeedsWithin(TestApplications.LONG));
     }
 
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildContext;
@@ -33,6 +34,8 @@ import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -124,15 +127,14 @@ class CheckpointClusterTest {
     @Test
     void lateCheckpointOfReplacedInstanceIsRejectedAndFencesIt() throws Exception {
         TestMember member = this.hubs.join(this.behavior);
-        // Soon after its join, a member compares its children with the store. That can
-        // fence one before it writes.
-        for (int i = 0; i < 5 && member.hub.checkpoints().refused() == 0; i++) {
-            checkpointAfterReplacement(member, "z" + i);
+        // After its join, a member compares its children with the store, unless maps are
+        // merging. That could fence the child before it writes.
+        Object maintenance = member.hub;
+        for (String field : List.of("run", "work", "states")) {
+            maintenance = ReflectionTestUtils.getField(maintenance, field);
         }
-        assertThat(member.hub.checkpoints().refused()).isPositive();
-    }
-
-    private static void checkpointAfterReplacement(TestMember member, String key) throws Exception {
+        ReflectionTestUtils.setField(maintenance, "merging", (BooleanSupplier) () -> true);
+        String key = "z";
         startAndCheckpointOne(member, key);
         await().until(() -> counts(member, List.of(key)).equals(List.of(1L)));
         ChildRecord row = member.template.find(key).orElseThrow();
@@ -144,6 +146,7 @@ class CheckpointClusterTest {
         zombie.checkpoint(new Tally.Count(2, null));
         await().until(() -> !zombie.isActive());
         assertThat(counts(member, List.of(key))).containsExactly(1L);
+        assertThat(member.hub.checkpoints().refused()).isPositive();
     }
 
     /** This can happen after a partition, when the registry has lost the newer claim. */

@@ -7,11 +7,14 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.processhub.internal.runtime.MemberTable;
+import io.processhub.internal.time.Time;
+import io.processhub.support.FrozenTime;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.test.util.ReflectionTestUtils;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 @Tag("variation")
 class DatabaseDirectoryTest {
@@ -50,24 +53,30 @@ class DatabaseDirectoryTest {
 
     @Test
     void memberThatStartsDirectlyAfterTheRestoreOfAnEmptyTableFindsTheRunningOne() {
-        assertFindsRunningMember(new RestoredTable(Set.of(1L, 2L)), 0);
+        assertFindsRunningMember(new RestoredTable(Set.of(1L, 2L)));
     }
 
     @Test
     void memberThatStartsDirectlyAfterTheRestoreOfARecentBackupFindsTheRunningOne() {
-        assertFindsRunningMember(new RestoredTable(Set.of(1L, 2L), row(5709, 0, Duration.ofSeconds(30))), 0);
+        assertFindsRunningMember(new RestoredTable(Set.of(1L, 2L), row(5709, 0, Duration.ofSeconds(30))));
     }
 
     @Test
     void restoreDirectlyBeforeTheJoinDoesNotHideTheRunningMember() {
-        // A beat that is one second late rightly drops the hidden member.
-        await().untilAsserted(() -> assertFindsRunningMember(new RestoredTable(Set.of(3L, 4L)), 4));
+        RestoredTable table = new RestoredTable(Set.of(3L, 4L, 5L, 6L));
+        try (FrozenTime _ = new FrozenTime(); DatabaseDirectory directory = new DatabaseDirectory(table, false, null)) {
+            directory.register(InetSocketAddress.createUnresolved("127.0.0.1", 5702));
+            // After three missed beats, the hidden member would rightly be dropped.
+            Time.advance(Duration.ofSeconds(2));
+            ReflectionTestUtils.invokeMethod(directory, "beat");
+            assertThat(table.reads.get()).isIn(table.restoredReads);
+            assertThat(directory.members()).map(InetSocketAddress::getPort).containsExactly(5701);
+        }
     }
 
-    private static void assertFindsRunningMember(RestoredTable table, int readsBeforeJoin) {
+    private static void assertFindsRunningMember(RestoredTable table) {
         try (DatabaseDirectory directory = new DatabaseDirectory(table, false, null)) {
             directory.register(InetSocketAddress.createUnresolved("127.0.0.1", 5702));
-            await().until(() -> table.reads.get() >= readsBeforeJoin);
             assertThat(directory.members()).map(InetSocketAddress::getPort).containsExactly(5701);
         }
     }

@@ -1,6 +1,5 @@
 package io.processhub.internal.hazelcast;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +23,7 @@ import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.support.HazelcastMembers;
+import io.processhub.support.TestApplications;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 /**
  * Tests the split-brain protection that rejects registry writes when too few nodes are
@@ -59,10 +59,12 @@ class MapQuorumClusterTest {
     @Test
     void firstQuorumCheckIsNotAwaitedIfItWouldFail() {
         MapQuorum quorum = new MapQuorum(2);
-        HazelcastInstance member = this.members.start(config(quorum).setProperty(HazelcastHeartbeat.INTERVAL, "60")
-            .setProperty(HazelcastHeartbeat.TIMEOUT, "180"));
-        assertTimeout(Duration.ofSeconds(20), () -> MapProtection.awaitFirstEvaluation(member, "hub", quorum));
-        assertTimeout(Duration.ofSeconds(20), () -> MapProtection.awaitFirstEvaluation(member, "other", quorum));
+        HazelcastInstance member = this.members.start(config(quorum).setProperty(HazelcastHeartbeat.INTERVAL, "600")
+            .setProperty(HazelcastHeartbeat.TIMEOUT, "1800"));
+        assertTimeoutPreemptively(TestApplications.LONG,
+                () -> MapProtection.awaitFirstEvaluation(member, "hub", quorum));
+        assertTimeoutPreemptively(TestApplications.LONG,
+                () -> MapProtection.awaitFirstEvaluation(member, "other", quorum));
     }
 
     @Test

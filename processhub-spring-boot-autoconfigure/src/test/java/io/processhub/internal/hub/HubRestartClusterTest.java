@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildKey;
@@ -12,6 +13,8 @@ import io.processhub.ChildSpec;
 import io.processhub.HubNotRunningException;
 import io.processhub.MemberId;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.RegistryMap;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import org.springframework.aop.MethodBeforeAdvice;
 import org.springframework.aop.framework.ProxyFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -54,7 +58,24 @@ class HubRestartClusterTest {
     @ParameterizedTest
     @MethodSource("strategies")
     void restartedMemberHasNewIdAndEachChildRunsOnce(PartitionToleranceStrategy tolerance) throws Exception {
-        try (TestHubs hubs = new TestHubs(tolerance).withShortLease()) {
+        List<List<Object>> sent = new CopyOnWriteArrayList<>();
+        TestHubs recorded = new TestHubs(tolerance) {
+            @Override
+            protected Parts customize(Parts parts, MemberPause pause) {
+                ProxyFactory cluster = new ProxyFactory(parts.cluster());
+                cluster.addAdvice((MethodBeforeAdvice) (_, arguments, _) -> {
+                    if (arguments.length == 1 && arguments[0] instanceof Map<?, ?> mail) {
+                        mail.forEach((node, messages) -> ((List<?>) messages)
+                            .forEach((message) -> sent.add(List.of(node, message))));
+                    }
+                    else if (arguments.length == 2 && arguments[1] instanceof Message) {
+                        sent.add(List.of(arguments));
+                    }
+                });
+                return new Parts((Cluster) cluster.getProxy(), parts.map(), parts.store(), parts.listener());
+            }
+        };
+        try (TestHubs hubs = recorded.withShortLease()) {
             TestHubs.TestMember first = hubs.join();
             TestHubs.TestMember second = hubs.join(2);
             hubs.awaitVotes();
@@ -63,8 +84,8 @@ class HubRestartClusterTest {
             MemberId before = second.id();
             second.hub.stop(STOP_TIMEOUT);
             assertThat(second.workers.running()).isEmpty();
-            // Below the silence timeout, so that a missing Goodbye message is detected.
-            await().atMost(Duration.ofSeconds(5)).until(() -> first.template.members().size() == 2);
+            assertThat(sent).contains(List.of(first.hub.localMember().node(), new Message.Goodbye(before)));
+            await().until(() -> first.template.members().size() == 2);
             await().until(() -> hubs.running().size() == CHILDREN);
             second.hub.start();
             hubs.awaitMembers(3);

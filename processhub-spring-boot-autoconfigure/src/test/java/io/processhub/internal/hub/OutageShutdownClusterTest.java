@@ -6,10 +6,12 @@ import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.coordination.LeaseSettings;
 import io.processhub.support.Counters;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
+import io.processhub.support.Timings;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,8 +50,12 @@ class OutageShutdownClusterTest {
             start(cluster);
             endpoint.vanish();
             await().until(() -> output.getAll().contains("Quorum lost"));
+            long begin = System.nanoTime();
+            // Waiting for the arbiter alone would take this long.
             assertThat(CompletableFuture.runAsync(cluster::close, Thread.ofPlatform()::start))
-                .succeedsWithin(Duration.ofSeconds(8));
+                .succeedsWithin(LeaseSettings.DEFAULT.removalTimeout());
+            Timings.report("Shutdown while the database hangs", Duration.ofNanos(System.nanoTime() - begin),
+                    Duration.ofSeconds(8));
         }
     }
 

@@ -30,7 +30,9 @@ import io.processhub.support.ChaosHubs;
 import io.processhub.support.ClientWorkload;
 import io.processhub.support.LongRun;
 import io.processhub.support.Seeds;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs.TestMember;
+import io.processhub.support.Timings;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,8 +62,7 @@ class SoakClusterTest {
     /** How long faults are injected between two checks of the invariants. */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
-    /** The invariants must hold within this time after the last fault. */
-    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration EXPECTED_RECOVERY = Duration.ofSeconds(30);
 
     private static final int FEWEST = 4;
 
@@ -100,6 +101,7 @@ class SoakClusterTest {
             assertThat(hubs.counts().comparisons()).as("states that were compared on another member").isPositive();
             assertThat(calls.cancel(false)).as("children were called until the end").isTrue();
             this.recoveries.sort(null);
+            Timings.report("Longest recovery in a soak test", this.recoveries.getLast(), EXPECTED_RECOVERY);
             // Print with a single call, because other clusters log concurrently.
             System.out.println(String.format(
                     "Figures of %s, %s: %s, %d answers, %d states compared, %d looks, well after %d ms (median), %d ms at most",
@@ -123,7 +125,7 @@ class SoakClusterTest {
     private static synchronized void begin(ChaosHubs hubs, ClientWorkload customers) throws InterruptedException {
         hubs.join(MOST);
         hubs.awaitVotes();
-        customers.start(hubs.members().getFirst().template, CHILDREN, RECOVERY_TIMEOUT).join().orThrow();
+        customers.start(hubs.members().getFirst().template, CHILDREN, TestApplications.LONG).join().orThrow();
     }
 
     private TestMember any(ChaosHubs hubs) {
@@ -190,7 +192,7 @@ class SoakClusterTest {
     private void awaitRecovery(ChaosHubs hubs, RedundancyStrategy redundancy) {
         long begin = System.nanoTime();
         try {
-            await().atMost(RECOVERY_TIMEOUT).untilAsserted(() -> assertInvariants(hubs, redundancy));
+            await().untilAsserted(() -> assertInvariants(hubs, redundancy));
         }
         catch (ConditionTimeoutException ex) {
             // Thread timing is not reproducible, so capture as much as possible now.

@@ -1,18 +1,18 @@
 package io.processhub.internal.hub;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import io.processhub.HubEntity;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.internal.range.EntityDirectory;
-import io.processhub.internal.time.Time;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.annotation.Import;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -26,13 +26,14 @@ class StoppedHubListClusterTest {
         try (ClusterTestKit cluster = TestApplications.kit(Application.class).start(2)) {
             ProcessHubTemplate hub = cluster.hub();
             IntStream.range(0, 10).forEach((i) -> hub.entity(DoorApi.class, "door-" + i).knock());
+            EntityRequests entities = (EntityRequests) ReflectionTestUtils
+                .getField(cluster.members().getFirst().bean(LocalHub.class).registry(), "entities");
+            AtomicLong requests = (AtomicLong) ReflectionTestUtils.getField(entities.directory(), "numbers");
             hub.stopHub().join();
-
-            await().untilAsserted(() -> {
-                long begin = Time.nanos();
-                assertThat(hub.children()).isEmpty();
-                assertThat(Time.since(begin)).isLessThan(EntityDirectory.LOOKUP_TIMEOUT);
-            });
+            await().until(() -> hub.children().isEmpty());
+            long before = requests.get();
+            assertThat(hub.children()).isEmpty();
+            assertThat(requests).as("requests to other members").hasValue(before);
         }
     }
 

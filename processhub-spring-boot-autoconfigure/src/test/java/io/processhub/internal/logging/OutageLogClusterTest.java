@@ -15,6 +15,7 @@ import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
+import io.processhub.internal.time.Time;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
@@ -55,6 +56,7 @@ class OutageLogClusterTest {
             .start(1)) {
             ProcessHubTemplate hub = kit.hub();
             Partner partner = kit.members().getFirst().bean(Partner.class);
+            long begin = Time.nanos();
             for (int i = 0; i < CHILDREN; i++) {
                 String id = "id-" + i;
                 hub.send(HubMessage.toEntity(OrderApi.class, id, (order) -> order.pay(false)));
@@ -67,18 +69,23 @@ class OutageLogClusterTest {
             }
             await().until(() -> kit.messages().stream().filter(SentMessage::deadLetter).count() == 3 * CHILDREN
                     && output.getOut().contains("has been blocked"));
-            assertThat(lines(output, "Child @entity/order/.* while handling .*pay")).isEqualTo(2);
-            assertThat(lines(output, "Child @entity/refund/.* while handling .*pay")).isOne();
-            assertThat(lines(output, "Child @entity/order/.* while handling .*ship")).isOne();
+            assertThat(lines(output, "Child @entity/order/.* while handling .*pay")).isBetween(2L,
+                    2 * periodsSince(begin));
+            assertThat(lines(output, "Child @entity/refund/.* while handling .*pay")).isBetween(1L,
+                    periodsSince(begin));
+            assertThat(lines(output, "Child @entity/order/.* while handling .*ship")).isBetween(1L,
+                    periodsSince(begin));
             // Twenty receivers are named every ten seconds.
-            assertThat(lines(output, "has become a dead letter")).isBetween(20L, 2L * CHILDREN - 1);
-            assertThat(lines(output, "The alarm of child")).isOne();
-            assertThat(lines(output, "Child id-\\d+ failed")).isOne();
+            assertThat(lines(output, "has become a dead letter")).isBetween(20L,
+                    Math.max(2L * CHILDREN - 1, 20 * periodsSince(begin)));
+            assertThat(lines(output, "The alarm of child")).isBetween(1L, periodsSince(begin));
+            assertThat(lines(output, "Child id-\\d+ failed")).isBetween(1L, periodsSince(begin));
 
             await()
                 .until(() -> count(output, "dead letters") + lines(output, "has become a dead letter") == 3 * CHILDREN
-                        && count(output, "while handling .*") == 4 * (CHILDREN - 1));
-            assertThat(lines(output, "has been blocked for .* in .*hang")).isOne();
+                        && count(output, "while handling .*")
+                                + lines(output, "Child @entity/.* while handling .*(pay|ship)") == 4 * CHILDREN);
+            assertThat(lines(output, "has been blocked for .* in .*hang")).isBetween(1L, periodsSince(begin));
             partner.response.complete(null);
         }
         assertThat(count(output, "type 'feed' failed")).isPositive();
@@ -92,6 +99,11 @@ class OutageLogClusterTest {
             .results()
             .mapToLong((line) -> Long.parseLong(line.group(1)))
             .sum();
+    }
+
+    /** A failure that continues is logged again every ten seconds. */
+    private static long periodsSince(long begin) {
+        return 1 + Time.since(begin).toSeconds() / 10;
     }
 
     private static long lines(CapturedOutput output, String pattern) {

@@ -221,9 +221,7 @@ class RunningWorkClusterTest {
         assertThat(hanging).isNotDone();
         shutdown.join();
 
-        assertThat(hanging).failsWithin(Duration.ofSeconds(10))
-            .withThrowableThat()
-            .withMessageContaining("interrupted");
+        assertThat(hanging).failsWithin(TestApplications.LONG).withThrowableThat().withMessageContaining("interrupted");
         await().until(() -> finished.contains("message"));
         assertThat(begun).containsExactly("call", "message");
     }

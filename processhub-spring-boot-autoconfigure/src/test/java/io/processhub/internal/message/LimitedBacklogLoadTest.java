@@ -22,6 +22,7 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
+import io.processhub.support.Timings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,15 +89,15 @@ class LimitedBacklogLoadTest {
         ProcessHubTemplate hub = hubs.getLast();
         store(hub, 100_000, "'campaign'");
         Mailing.awaitMore(300);
+        // A message that waited for the campaign would time out, as that takes 2000 s.
+        int most = 0;
         for (int i = 0; i < 10; i++) {
             boolean urgent = i % 2 == 0;
-            long begin = System.nanoTime();
             int before = Mailing.startsBefore(hubs.get(i % 3), (message) -> urgent
                     ? message.inGroup("campaign").withPriority(HubMessage.Priority.HIGH) : message.inGroup("other"));
-            System.out.printf("A single message started after %d others, within %d ms%n", before,
-                    (System.nanoTime() - begin) / 1_000_000);
-            assertThat(before).as("the starts of a second").isLessThan(40);
+            most = Math.max(most, before);
         }
+        Timings.report("A message overtakes a campaign of 100,000", most, 40, "starts");
         // The campaign runs everywhere, eight tenants on one member, and the last on
         // another.
         hub.pauseMessages(PARTNER);

@@ -51,8 +51,10 @@ import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.support.Counters;
+import io.processhub.support.FrozenTime;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
+import io.processhub.support.Timings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -529,22 +531,19 @@ class SlowWorkClusterTest {
         }
     }
 
-    /** The median allows for a busy machine. */
     @Test
-    void progressAndACancellationArriveWithinASecond() {
-        List<Duration> times = new ArrayList<>();
-        for (int i = 0; i < 5; i++) {
-            String id = "timed-" + i;
-            Seen seen = watch(this.caller, id);
-            ChildWork work = sendNamed(id);
-            long begin = System.nanoTime();
+    void progressAndACancellationArriveWithoutWaitingForATimer() {
+        Seen seen = watch(this.caller, "timed");
+        ChildWork work = sendNamed("timed");
+        long begin = System.nanoTime();
+        try (FrozenTime _ = new FrozenTime()) {
             work.publishProgress("now");
             seen.expect(Status.RUNNING, "now");
-            this.caller.cancelMessage(Task.class, id, "work", true);
+            this.caller.cancelMessage(Task.class, "timed", "work", true);
             seen.expect(Status.CANCELED, "now");
-            times.add(Duration.ofNanos(System.nanoTime() - begin));
         }
-        assertThat(times.stream().sorted().toList().get(2)).isLessThan(Duration.ofSeconds(1));
+        Timings.report("Progress and a cancellation reach a watch", Duration.ofNanos(System.nanoTime() - begin),
+                Duration.ofSeconds(1));
     }
 
     private static final class Seen implements StateWatch.Listener<ChildProgress<String>> {

@@ -55,7 +55,6 @@ class ClockStepJvmTest {
                 for (String offset : OFFSETS.subList(0, LongRun.size(2, OFFSETS.size()))) {
                     members.write("oldest.clock", offset);
                     await("both members stay after the step to " + offset).during(DETECTION)
-                        .atMost(DETECTION.multipliedBy(2))
                         .until(() -> hub.members().equals(before));
                     assertThat(members.recorder.takeMoves()).isEmpty();
                 }

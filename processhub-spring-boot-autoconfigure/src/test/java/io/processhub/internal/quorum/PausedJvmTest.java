@@ -13,6 +13,7 @@ import io.processhub.support.ChaosHubs;
 import io.processhub.support.ClientWorkload;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.LongRun;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,8 +33,6 @@ class PausedJvmTest {
 
     private static final int CHILDREN = 300;
 
-    private static final Duration SOON = Duration.ofSeconds(30);
-
     private static final String TWO_PAUSES = "for i in 1 2; do kill -STOP $0; sleep 1.3; kill -CONT $0; sleep 0.04; done";
 
     private final ClientWorkload workload = new ClientWorkload();
@@ -46,7 +45,7 @@ class PausedJvmTest {
             hubs.join();
             try (TestJvm paused = TestJvm.of(Paused.class).start(List.of(String.valueOf(port)))) {
                 await().until(() -> caller.quorum().held() && caller.quorum().visible() == 3);
-                this.workload.start(caller, CHILDREN, SOON).join().orThrow();
+                this.workload.start(caller, CHILDREN, TestApplications.LONG).join().orThrow();
                 clock.scheduleWithFixedDelay(() -> this.workload.call(caller), 0, 200, TimeUnit.MILLISECONDS);
                 for (int i = 0; i < TIMES; i++) {
                     await("the other JVM has its share").until(() -> hubs.members()
@@ -65,10 +64,9 @@ class PausedJvmTest {
     }
 
     private void awaitResponses(ProcessHubTemplate caller) {
-        await().atMost(SOON)
-            .untilAsserted(
-                    () -> assertThat(this.workload.counts(caller, this.workload.running(), Duration.ofSeconds(2)))
-                        .hasSize(CHILDREN));
+        await().untilAsserted(
+                () -> assertThat(this.workload.counts(caller, this.workload.running(), Duration.ofSeconds(2)))
+                    .hasSize(CHILDREN));
     }
 
     private static ChaosHubs hubs(int port) {

@@ -8,6 +8,7 @@ import io.processhub.ChildSpec;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Singularity;
 import io.processhub.support.ChaosHubs;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Tag;
@@ -19,8 +20,6 @@ import static org.awaitility.Awaitility.await;
 /** Tests the children of a member that is paused for longer than its lease. */
 @Tag("extended")
 class PausedMemberClusterTest {
-
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     /** Longer than a lease, because calls wait for the lease to be renewed. */
     private static final Duration PAUSE = Duration.ofMillis(1500);
@@ -40,7 +39,8 @@ class PausedMemberClusterTest {
             await().pollDelay(PAUSE).until(() -> true);
             over.complete(null);
             for (ChildSpec spec : specs) {
-                assertThat(caller.template.ask(spec.key().value(), "count", Long.class, SOON).join()).isPositive();
+                assertThat(caller.template.ask(spec.key().value(), "count", Long.class, TestApplications.LONG).join())
+                    .isPositive();
             }
             assertThat(hubs.counts().violations()).isEmpty();
         }

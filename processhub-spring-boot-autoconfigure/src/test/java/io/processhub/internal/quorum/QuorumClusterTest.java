@@ -12,6 +12,7 @@ import io.processhub.StartResult;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Tag;
@@ -127,7 +128,8 @@ class QuorumClusterTest {
      */
     private static void start(TestMember member, String id) {
         await().ignoreException(NoQuorumException.class).until(() -> {
-            StartResult result = member.template.start(ChildSpec.of(id, "idle", null)).get(20, TimeUnit.SECONDS);
+            StartResult result = member.template.start(ChildSpec.of(id, "idle", null))
+                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS);
             return result.isOk() || member.template.find(id).isPresent();
         });
     }

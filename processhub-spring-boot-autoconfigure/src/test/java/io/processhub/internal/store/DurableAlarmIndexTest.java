@@ -3,16 +3,20 @@ package io.processhub.internal.store;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
+import io.processhub.internal.time.Time;
+import io.processhub.support.FrozenTime;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,16 +42,22 @@ class DurableAlarmIndexTest {
             jdbc.update(insert, "fired", 1, 50_000);
             jdbc.update("delete from PROCESSHUB_ENTITY");
             jdbc.update(insert, "due", 60_000, 60_000);
-            AlarmIndex alarms = new DurableAlarmIndex(
-                    new JdbcEntityStore(database, tables, "hub", TestApplications.LONG));
+            DelegatingDataSource slow = new DelegatingDataSource(database) {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    Time.advance(Duration.ofMillis(20));
+                    return super.getConnection();
+                }
+            };
+            AlarmIndex alarms = new DurableAlarmIndex(new JdbcEntityStore(slow, tables, "hub", TestApplications.LONG));
             Instant now = Instant.ofEpochMilli(70_000);
 
-            await().untilAsserted(() -> {
+            try (FrozenTime _ = new FrozenTime()) {
                 assertThat(alarms.due(now)).toIterable().hasSize(1);
                 long before = entriesRead(jdbc);
                 assertThat(alarms.due(now)).toIterable().hasSize(1);
                 assertThat(entriesRead(jdbc) - before).isBetween(1L, 10L);
-            });
+            }
 
             jdbc.update(insert, "past", 5, 5);
             await().untilAsserted(() -> assertThat(alarms.due(now)).toIterable().hasSize(2));

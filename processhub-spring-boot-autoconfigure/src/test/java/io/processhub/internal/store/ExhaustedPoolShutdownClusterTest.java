@@ -2,6 +2,7 @@ package io.processhub.internal.store;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -16,6 +17,7 @@ import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.CheckpointingChild;
 import io.processhub.support.TestApplications;
+import io.processhub.support.Timings;
 import io.processhub.support.TrackedChild;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -52,7 +54,7 @@ class ExhaustedPoolShutdownClusterTest {
         // The drain would first wait for an unfinished load.
         DurableChildrenClusterTest.awaitRegistryLoaded(application.getBean(HazelcastInstance.class));
         List<Connection> taken = exhaustPool(application);
-        CompletableFuture.runAsync(application::close).get(25, TimeUnit.SECONDS);
+        close(application);
         assertThat(output).containsOnlyOnce("Failed to write the latest states of 5 children");
         release(taken);
     }
@@ -67,7 +69,7 @@ class ExhaustedPoolShutdownClusterTest {
         startFive(first);
         List<Connection> taken = exhaustPool(first);
         taken.addAll(exhaustPool(second));
-        CompletableFuture.runAsync(first::close).get(25, TimeUnit.SECONDS);
+        close(first);
         release(taken);
         await().until(() -> hub.members().size() == 1);
         second.close();
@@ -83,6 +85,13 @@ class ExhaustedPoolShutdownClusterTest {
         CompletableFuture.allOf(CompletableFuture.runAsync(first::close), CompletableFuture.runAsync(second::close))
             .get(60, TimeUnit.SECONDS);
         assertThat(inDatabase()).hasSize(5);
+    }
+
+    private static void close(ConfigurableApplicationContext application) {
+        long begin = System.nanoTime();
+        assertThat(CompletableFuture.runAsync(application::close)).succeedsWithin(TestApplications.LONG);
+        Timings.report("Shutdown with an exhausted pool", Duration.ofNanos(System.nanoTime() - begin),
+                Duration.ofSeconds(25));
     }
 
     private List<?> inDatabase() {
@@ -107,6 +116,8 @@ class ExhaustedPoolShutdownClusterTest {
 
     private static List<Connection> exhaustPool(ConfigurableApplicationContext application) throws SQLException {
         HikariDataSource pool = application.getBean(HikariDataSource.class);
+        // A shutdown that waits for the pool never ends.
+        pool.setConnectionTimeout(Duration.ofHours(1).toMillis());
         List<Connection> taken = new ArrayList<>();
         for (int i = 0; i < pool.getMaximumPoolSize(); i++) {
             taken.add(pool.getConnection());

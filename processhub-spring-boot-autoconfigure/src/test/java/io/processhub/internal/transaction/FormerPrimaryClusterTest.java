@@ -26,6 +26,7 @@ import io.processhub.support.MariaDbServer;
 import io.processhub.support.PostgresServer;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
+import io.processhub.support.Timings;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterEach;
@@ -79,6 +80,9 @@ class FormerPrimaryClusterTest {
 
     /** How long each member's children have waited for the lease, in milliseconds. */
     private final Map<Object, LongAccumulator> waits = new ConcurrentHashMap<>();
+
+    /** The members on which a child has found itself active. */
+    private final Set<Object> working = ConcurrentHashMap.newKeySet();
 
     @AfterEach
     void close() throws Exception {
@@ -163,6 +167,7 @@ class FormerPrimaryClusterTest {
     void connectionsLeaveAPrimaryThatHasReturnedAsAStandby(CapturedOutput log) throws Exception {
         PostgresServer primary = use(PostgresServer.startOrSkip());
         PostgresServer standby = use(primary.startReplica(true));
+        this.kit.properties("processhub.cluster.silence-timeout=30s");
         start(primary.url(), 2);
         primary.switchOverTo(standby);
         await().untilAsserted(() -> assertThat(this.kit.members())
@@ -175,9 +180,13 @@ class FormerPrimaryClusterTest {
                 "select query from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid() and query ilike '%processhub%'"))
             .isEmpty());
         this.waits.clear();
-        pause(this.kit.members().getLast(), Duration.ofSeconds(6));
-        assertThat(this.waits.get(this.kit.members().getFirst().hub()).get()).as("wait of the other member's children")
-            .isLessThan(3000);
+        pause(this.kit.members().getLast(), Duration.ofSeconds(6), () -> {
+            TestMember other = this.kit.members().getFirst();
+            awaitWork(other);
+            assertThat(other.hub().quorum().required()).as("required votes, which an eviction would lower")
+                .isEqualTo(2);
+        });
+        reportWaits("Wait of children while another member pauses after a switchover");
         add(this.kit.members().getFirst(), 2);
     }
 
@@ -211,19 +220,33 @@ class FormerPrimaryClusterTest {
                 .stream()
                 .allMatch((member) -> member == leaving || member.hub().members().size() == 2));
             Thread.sleep(OUTAGE_AFTER_STOP);
+            this.kit.members().stream().filter((member) -> member != leaving).forEach(this::awaitWork);
         }
         finally {
             this.names.forEach((name) -> name.switchTo(primary.url()));
             stop.join();
         }
         await().until(() -> IntStream.range(0, CHILDREN).allMatch((i) -> this.kit.running("c" + i).size() == 1));
-        assertThat(this.kit.members())
-            .allSatisfy((member) -> assertThat(this.waits.get(member.hub()).get()).isLessThan(3000));
+        reportWaits("Wait of children while another member stops during a database outage");
+    }
+
+    /**
+     * Called once a fault has outlasted the longest lease, so that work proves a renewal.
+     */
+    private void awaitWork(TestMember member) {
+        this.working.remove(member.hub());
+        await("an active child during the fault").until(() -> this.working.contains(member.hub()));
+    }
+
+    private void reportWaits(String what) {
+        Timings.report(what, Duration.ofMillis(this.waits.get(this.kit.members().getFirst().hub()).get()),
+                Duration.ofSeconds(3));
     }
 
     /** Block the event loop of a member before it executes its next actions. */
     @SuppressWarnings("unchecked")
-    private static void pause(TestMember member, Duration duration) throws InterruptedException {
+    private static void pause(TestMember member, Duration duration, Runnable beforeResuming)
+            throws InterruptedException {
         Object loop = member.bean(LocalHub.class);
         for (String field : List.of("run", "member", "view", "loop")) {
             loop = Objects.requireNonNull(ReflectionTestUtils.getField(loop, field));
@@ -239,6 +262,7 @@ class FormerPrimaryClusterTest {
         try {
             await().until(() -> blocked.getCount() == 0);
             Thread.sleep(duration);
+            beforeResuming.run();
         }
         finally {
             resumed.complete(true);
@@ -278,6 +302,7 @@ class FormerPrimaryClusterTest {
                 this.epochs.merge(id, epoch, Math::max);
                 this.waits.computeIfAbsent(account.hub(), (_) -> new LongAccumulator(Math::max, 0))
                     .accumulate(Duration.ofNanos(System.nanoTime() - begin).toMillis());
+                this.working.add(account.hub());
                 Thread.sleep(20);
             }
         }

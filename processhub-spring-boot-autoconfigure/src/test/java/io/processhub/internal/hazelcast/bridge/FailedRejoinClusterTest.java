@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 import com.hazelcast.cluster.Address;
 import com.hazelcast.config.Config;
@@ -16,6 +19,7 @@ import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.ServiceConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.services.CoreService;
 import com.hazelcast.internal.services.SplitBrainHandlerService;
@@ -28,6 +32,8 @@ import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.protocol.MergePreference;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.time.Time;
+import io.processhub.support.FrozenTime;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.RecordingClusterListener;
 import org.junit.jupiter.api.AutoClose;
@@ -35,6 +41,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -139,9 +147,8 @@ class FailedRejoinClusterTest {
         await("the end of the merge").until(() -> !MapMergeService.isMerging(node.getNodeEngine()));
     }
 
-    /** Repeated, because a busy machine may need the whole timeout for one attempt. */
     @Test
-    void mergeCheckRetriesAFailedConnection() throws IOException {
+    void mergeCheckRetriesAFailedConnection() throws Exception {
         MemberNode node = MemberNode.of(this.members.start());
         try (ServerSocket target = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             AtomicInteger attempts = new AtomicInteger();
@@ -155,12 +162,31 @@ class FailedRejoinClusterTest {
                     }
                 }
             });
-            await().untilAsserted(() -> {
-                attempts.set(0);
-                node.tryMerge(new Address(target.getInetAddress(), target.getLocalPort()), (_) -> true);
-                assertThat(attempts).hasValueBetween(3, 8);
+            Address address = new Address(target.getInetAddress(), target.getLocalPort());
+            FutureTask<Boolean> check = new FutureTask<>(() -> {
+                node.tryMerge(address, (_) -> true);
+                return true;
             });
+            try (FrozenTime _ = new FrozenTime()) {
+                Thread checking = Thread.ofPlatform().start(check);
+                for (int expected : List.of(1, 2, 3)) {
+                    await().until(() -> attempts.get() >= expected && !isConnecting(address)
+                            && checking.getState() == Thread.State.TIMED_WAITING);
+                    Time.advance(Duration.ofMillis(250));
+                }
+            }
+            check.get();
+            assertThat(attempts).hasValueBetween(3, 8);
         }
+    }
+
+    /** Hazelcast ignores a request to connect until the previous one has failed. */
+    private boolean isConnecting(Address address) {
+        Object connections = Accessors.getNode(this.members.get(0))
+            .getServer()
+            .getConnectionManager(EndpointQualifier.MEMBER);
+        return Stream.of((Object[]) ReflectionTestUtils.getField(connections, "planes"))
+            .anyMatch((plane) -> ReflectionTestUtils.<Boolean>invokeMethod(plane, "hasConnectionInProgress", address));
     }
 
     /** Hazelcast calls the listeners in random order, until one throws. */

@@ -20,6 +20,7 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.time.Time;
+import io.processhub.support.FrozenTime;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 
@@ -126,16 +127,17 @@ class DeliveryQueuesTest {
         this.sameVersion = true;
         Message request = new VotingMessage.LeaseRequest(new MemberId("member"), "node", 1, Term.NONE, null, 0, 0,
                 Map.of(), null, Duration.ZERO, false);
-        await().pollInterval(Duration.ofMillis(700)).untilAsserted(() -> {
+        try (FrozenTime _ = new FrozenTime()) {
+            send(request);
             this.sent.forEach((delivery) -> delivery.confirmation.complete(true));
             this.sent.clear();
-            this.oneWay.clear();
+            Time.advance(Duration.ofMillis(700));
             send(request);
             assertThat(this.oneWay).hasSize(1);
             send(request);
             assertThat(this.oneWay).hasSize(1);
             assertThat(this.sent).singleElement().matches((delivery) -> delivery.carries(request));
-        });
+        }
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.processhub.ChildKey;
 import io.processhub.internal.store.StateCommand;
 import io.processhub.internal.store.StateQueue;
 import io.processhub.runtime.StoredState;
+import io.processhub.support.FrozenTime;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 
@@ -106,19 +107,20 @@ class StateQueueTest {
         assertThat(this.batches).hasSize(3);
     }
 
-    /** Retried, because this thread may be paused for longer than the delay. */
     @Test
     void commandsWithinTheDelayShareTheFirstBatch() {
-        await().untilAsserted(() -> {
-            List<Integer> sizes = new CopyOnWriteArrayList<>();
-            StateQueue<StateCommand, StoredState> delayed = new StateQueue<>(Duration.ofMinutes(1),
-                    () -> Duration.ofMillis(50), (commands) -> {
-                        sizes.add(commands.size());
-                        return CompletableFuture.completedFuture(Map.of());
-                    });
-            CompletableFuture.allOf(delayed.send(save("a")), delayed.send(save("b"))).join();
-            assertThat(sizes).containsExactly(2);
-        });
+        List<Integer> sizes = new CopyOnWriteArrayList<>();
+        StateQueue<StateCommand, StoredState> delayed = new StateQueue<>(Duration.ofMinutes(1),
+                () -> Duration.ofMillis(50), (commands) -> {
+                    sizes.add(commands.size());
+                    return CompletableFuture.completedFuture(Map.of());
+                });
+        CompletableFuture<?> both;
+        try (FrozenTime _ = new FrozenTime()) {
+            both = CompletableFuture.allOf(delayed.send(save("a")), delayed.send(save("b")));
+        }
+        both.join();
+        assertThat(sizes).containsExactly(2);
     }
 
     @Test

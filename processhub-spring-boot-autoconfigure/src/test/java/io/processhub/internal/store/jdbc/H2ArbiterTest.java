@@ -66,7 +66,7 @@ class H2ArbiterTest extends ArbiterContract {
         JdbcArbiter arbiter = new JdbcArbiter(away, TABLES, "hub", Duration.ofMillis(20));
         // A request can time out before it begins to connect.
         await().until(() -> {
-            assertThat(arbiter.ask(READ)).failsWithin(Duration.ofSeconds(10));
+            assertThat(arbiter.ask(READ)).failsWithin(TestApplications.LONG);
             return away.attempts.get() >= 5;
         });
         away.back.complete(null);

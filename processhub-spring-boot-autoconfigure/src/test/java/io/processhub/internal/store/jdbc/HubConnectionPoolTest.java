@@ -17,6 +17,7 @@ import io.processhub.internal.store.jdbc.session.HubConnectionPool;
 import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.internal.time.Time;
+import io.processhub.support.FrozenTime;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
@@ -55,11 +56,8 @@ class HubConnectionPoolTest {
         }
     }
 
-    /**
-     * Retried, because this thread may be paused for longer than the reservation lasts.
-     */
     @Test
-    void onASlowDatabaseTheMessagePollDoesNotTakeTheConnectionBetweenTwoBatches() {
+    void onASlowDatabaseTheMessagePollDoesNotTakeTheConnectionBetweenTwoBatches() throws Exception {
         DataSource driver = new DriverManagerDataSource(H2Databases.url());
         PrimaryServer primary = slowServer();
         try (HubConnectionPool pool = new HubConnectionPool(driver, primary, () -> driver,
@@ -67,18 +65,20 @@ class HubConnectionPoolTest {
             List<?> waiting = (List<?>) ReflectionTestUtils.getField(pool, "waiting");
             SqlExecutor executor = new SqlExecutor(pool, TestApplications.LONG);
             assertThat(executor.batchDelay()).isEqualTo(Duration.ofMillis(125));
-            await().untilAsserted(() -> {
-                List<String> served = new CopyOnWriteArrayList<>();
-                Thread poll;
+
+            List<String> served = new CopyOnWriteArrayList<>();
+            Thread poll;
+            // The reservation lasts until the time continues.
+            try (FrozenTime _ = new FrozenTime()) {
                 try (Connection _ = pool.getConnection()) {
                     poll = Thread.startVirtualThread(() -> SqlExecutor.forBackground(pool, TestApplications.LONG)
                         .execute((_) -> served.add("poll")));
                     await().until(() -> !waiting.isEmpty());
                 }
                 executor.execute((_) -> served.add("batch"));
-                poll.join();
-                assertThat(served).containsExactly("batch", "poll");
-            });
+            }
+            poll.join();
+            assertThat(served).containsExactly("batch", "poll");
         }
     }
 

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
@@ -26,6 +25,7 @@ import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.internal.time.Time;
 import io.processhub.support.DatabaseEndpoint;
+import io.processhub.support.FrozenTime;
 import io.processhub.support.MariaDbServer;
 import io.processhub.support.MySqlServer;
 import io.processhub.support.PostgresServer;
@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
@@ -127,14 +128,23 @@ class PrimaryServerTest {
             };
             try (Readers readers = readers(driver, TIMEOUT)) {
                 SqlExecutor executor = new SqlExecutor(readers.pool(), TIMEOUT);
-                Runnable query = () -> executor.execute((session) -> session.exists(new Sql("select pg_sleep(0.6)")));
-                query.run();
-                query.run();
-                await().until(() -> {
-                    int before = relay.trips();
-                    IntStream.range(0, 2).forEach((_) -> query.run());
-                    return relay.trips() - before == 2;
+                Runnable query = () -> executor.execute((session) -> {
+                    Time.advance(Duration.ofMillis(600));
+                    return session.exists(new Sql("select 1"));
                 });
+                query.run();
+                query.run();
+                Object watcher = ReflectionTestUtils.getField(ReflectionTestUtils.getField(readers.pool(), "primary"),
+                        "watcher");
+                await().until(() -> ReflectionTestUtils.getField(watcher, "current") != null);
+                // No time passes between the queries, so the connection is never idle.
+                try (FrozenTime _ = new FrozenTime()) {
+                    query.run();
+                    int before = relay.trips();
+                    query.run();
+                    query.run();
+                    assertThat(relay.trips() - before).isEqualTo(2);
+                }
             }
         }
     }

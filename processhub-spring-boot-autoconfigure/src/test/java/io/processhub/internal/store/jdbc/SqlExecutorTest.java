@@ -19,6 +19,7 @@ import io.processhub.internal.store.jdbc.dialect.SqlSession;
 import io.processhub.internal.store.jdbc.session.SharedPool;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.NotStoredException;
+import io.processhub.support.FrozenTime;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.h2.jdbcx.JdbcConnectionPool;
@@ -83,8 +84,7 @@ class SqlExecutorTest {
     void readOnlyDatabaseDoesNotEmptyASharedPool() {
         SqlExecutor executor = new SqlExecutor(new SharedPool(new DriverManagerDataSource(H2Databases.url()), "pool"),
                 TestApplications.LONG);
-        // The pause is short, so a busy machine may need several attempts.
-        await().untilAsserted(() -> {
+        try (FrozenTime _ = new FrozenTime()) {
             assertThatExceptionOfType(NotStoredException.class).isThrownBy(() -> executor.execute((_) -> {
                 throw new SQLException("read-only", "25006");
             }));
@@ -94,7 +94,7 @@ class SqlExecutorTest {
             assertThatExceptionOfType(NotStoredException.class)
                 .isThrownBy(() -> executor.execute((session) -> session.update(write)))
                 .withMessageContaining("read-only");
-        });
+        }
     }
 
     @Test

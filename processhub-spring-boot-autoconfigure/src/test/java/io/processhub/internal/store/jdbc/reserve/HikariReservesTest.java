@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -114,7 +115,9 @@ class HikariReservesTest {
                 return this.pool.getConnection();
             };
             this.reserves.postProcessAfterInitialization(this.pool, "pool");
-            assertThat(children.invokeAll(Collections.nCopies(60, borrow), 5, TimeUnit.SECONDS))
+            // Timing out one after another would take far longer than the test waits.
+            assertThat(children.invokeAll(Collections.nCopies(1500, borrow), TestApplications.LONG.toSeconds(),
+                    TimeUnit.SECONDS))
                 .allSatisfy((result) -> assertThat(result.state()).isEqualTo(Future.State.FAILED));
         }
     }
