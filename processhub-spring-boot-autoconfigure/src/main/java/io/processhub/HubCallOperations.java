@@ -264,15 +264,20 @@ public interface HubCallOperations {
      * erasure cancels it and waits for it. No other selected message begins. A later call
      * or message creates a new entity, so stop that traffic first.
      * <p>
+     * A pending message from a sender that stays is given up, and its
+     * {@link HubMessage#onFailure onFailure} message is sent. With a database, an erasure
+     * of entities ends with a search after the commit timeout, which is 13 seconds by
+     * default.
+     * <p>
      * An erasure is not atomic. Repeat it if it fails or this member crashes.
      * @param selector what to erase
      * @return a future that completes when nothing selected remains. It fails if the
-     * store does not support the selector, if the hub stops, or after at least two
-     * minutes without progress.
+     * store does not support the selector, if the hub stops, if a missing member could
+     * still store selected data, or after at least two minutes without progress.
      * @throws IllegalArgumentException if no member has the entity type, or the ID is too
      * long
-     * @throws ProcessHubException if this member is not running or has no quorum, or a
-     * worker runs a version without this method
+     * @throws ProcessHubException if this member is not running or has no quorum, or if
+     * the erasure selects the message that the calling thread is executing
      */
     default CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
         throw new UnsupportedOperationException("erase");

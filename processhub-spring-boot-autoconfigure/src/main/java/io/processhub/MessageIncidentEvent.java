@@ -34,7 +34,10 @@ public record MessageIncidentEvent(Kind kind, String messageId, ChildKey receive
          */
         TIMED_OUT,
 
-        /** An operator has discarded the message. */
+        /**
+         * An operator has discarded the message, or an erasure has removed it without
+         * sending an {@code onFailure} message.
+         */
         DISCARDED,
 
         /**

@@ -67,6 +67,12 @@ public final class HubEndpointAutoConfiguration {
         return new UnknownParameterAdvisor(SingletonSupplier.of(dashboard::getObject)::obtain);
     }
 
+    /** The erasures of the application are audited even without the endpoint. */
+    @Bean
+    AuditTrail processHubAuditTrail(ApplicationEventPublisher publisher) {
+        return new AuditTrail(publisher);
+    }
+
     /** Configures the beans that need Spring MVC, which is an optional dependency. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.web.servlet.HandlerExceptionResolver")
@@ -133,11 +139,11 @@ public final class HubEndpointAutoConfiguration {
     @Bean
     @ConditionalOnAvailableEndpoint
     ProcessHubEndpoint processHubEndpoint(ObjectProvider<HubParts> hubs, ProcessHubEndpointProperties properties,
-            ObjectProvider<SanitizingFunction> sanitizing, ApplicationEventPublisher publisher, MoveJournal moves,
-            Dashboard dashboard, ObjectProvider<TlsStatus> tls) {
+            ObjectProvider<SanitizingFunction> sanitizing, AuditTrail audit, MoveJournal moves, Dashboard dashboard,
+            ObjectProvider<TlsStatus> tls) {
         return new ProcessHubEndpoint(
                 hubs.orderedStream().map((hub) -> OperatedHub.of(hub, tls.getIfAvailable())).toList(), properties,
-                new Sanitizer(sanitizing.orderedStream().toList()), new AuditTrail(publisher), moves, dashboard);
+                new Sanitizer(sanitizing.orderedStream().toList()), audit, moves, dashboard);
     }
 
 }

@@ -333,6 +333,7 @@ public final class ProcessHubEndpoint {
      * {@code type}, {@code id} and {@code group})
      * @param interrupt {@code true} to interrupt the methods of running messages
      * ({@code discard-message}, {@code discard-messages})
+     * @param dryRun {@code true} to only count the selected data ({@code erase})
      * @return the result with status 200 if the action has completed or 202 if it has
      * only been accepted, or a problem that explains why it was rejected
      */
@@ -342,7 +343,7 @@ public final class ProcessHubEndpoint {
             @Nullable String force, @Nullable String type, @Nullable String args, @Nullable String tags,
             @Nullable String tag, @Nullable String slot, @Nullable String revision, @Nullable String json,
             @Nullable String search, @Nullable String limit, @Nullable String group, @Nullable String duration,
-            @Nullable String prefix, @Nullable String interrupt) {
+            @Nullable String prefix, @Nullable String interrupt, @Nullable String dryRun) {
         if (Dashboard.owns(hub)) {
             return this.dashboard.write(operation);
         }
@@ -362,7 +363,7 @@ public final class ProcessHubEndpoint {
                     new MessagePauseOperations(named).resume(new MessageSelector(type, limit, group));
                 case "replace-state" -> new EntityActions(named, type, id).replace(revision, json, values(context));
                 case "delete-entity" -> new EntityActions(named, type, id).delete();
-                case "erase" -> new EntityActions(named, type, id).erase(prefix, group);
+                case "erase" -> new EntityActions(named, type, id).erase(prefix, group, dryRun);
                 default ->
                     new HubActions(named, id, member, members, weight, force, type, args, tags, tag).act(operation);
             });
@@ -370,6 +371,41 @@ public final class ProcessHubEndpoint {
         this.audit.write(context, operation, new AuditTrail.ActionParameters(hub, id, member, members, weight, tag,
                 type, search, limit, group, duration, prefix, interrupt), answer);
         return answer;
+    }
+
+    /**
+     * Perform an operator action that needs no {@code dryRun}.
+     * @param context the security context
+     * @param hub the ID of the hub
+     * @param operation the name of the action
+     * @param id the request parameter of that name
+     * @param member the request parameter of that name
+     * @param members the request parameter of that name
+     * @param weight the request parameter of that name
+     * @param force the request parameter of that name
+     * @param type the request parameter of that name
+     * @param args the request parameter of that name
+     * @param tags the request parameter of that name
+     * @param tag the request parameter of that name
+     * @param slot the request parameter of that name
+     * @param revision the request parameter of that name
+     * @param json the request parameter of that name
+     * @param search the request parameter of that name
+     * @param limit the request parameter of that name
+     * @param group the request parameter of that name
+     * @param duration the request parameter of that name
+     * @param prefix the request parameter of that name
+     * @param interrupt the request parameter of that name
+     * @return the response
+     */
+    public WebEndpointResponse<Object> act(SecurityContext context, String hub, String operation, @Nullable String id,
+            @Nullable String member, @Nullable String members, @Nullable String weight, @Nullable String force,
+            @Nullable String type, @Nullable String args, @Nullable String tags, @Nullable String tag,
+            @Nullable String slot, @Nullable String revision, @Nullable String json, @Nullable String search,
+            @Nullable String limit, @Nullable String group, @Nullable String duration, @Nullable String prefix,
+            @Nullable String interrupt) {
+        return act(context, hub, operation, id, member, members, weight, force, type, args, tags, tag, slot, revision,
+                json, search, limit, group, duration, prefix, interrupt, null);
     }
 
     /**

@@ -32,7 +32,7 @@ function ask(title, text, label, ...controls) {
   dialog.replaceChildren(h("h2", { id: "dialog-title" }, title), h("p", { id: "dialog-text" }, text), ...controls,
     h("div", { class: "buttons" },
       button(label ? "Cancel" : "Close", close(false), { id: "cancel", autofocus: controls.length === 0 }),
-      label && button(label, close(true), { id: "confirm", class: /Stop|Drain|Delete|Discard/.test(label) ? "danger solid" : "solid" })));
+      label && button(label, close(true), { id: "confirm", class: /Stop|Drain|Delete|Discard|Erase/.test(label) ? "danger solid" : "solid" })));
   dialog.showModal();
   return new Promise((resolve) => answer = resolve);
 }
@@ -161,6 +161,24 @@ export function discardPending(context, { type, group, search }) {
 export const deleteEntity = (context, { type, id }) => confirmed(context, "Delete", id,
   "The entity's state, alarm and idempotency keys are deleted. The next call finds a new entity. This cannot be undone.",
   "delete-entity", { type, id }, `Deleted ${id}.`, { class: "danger" });
+
+const erased = ({ entities, messages, pauses }) =>
+  `${number(entities)} ${entities === 1 ? "entity" : "entities"}, ${count(messages, "message")} and ${count(pauses, "pause")}`;
+
+/** A deleted entity can still have messages, so this action needs no stored entity. */
+export const eraseEntity = (context, { type, id }) => offer(context, "Erase", id, async () => {
+  notify("Counting what would be erased…", "info");
+  try {
+    const counts = await act(context.hub, "erase", { type, id, dryRun: "true" });
+    clearResult();
+    if (await ask(`Erase ${id}?`, `This erases ${erased(counts)}. Pending messages from other senders are given up, and their onFailure messages`
+      + " are sent. This cannot be undone.", "Erase")) {
+      await perform(context, "erase", { type, id }, (result) => `Erased ${erased(result)}.`);
+    }
+  } catch (error) {
+    notify(error.message, "bad");
+  }
+}, { class: "danger", key: "erase" });
 
 /** The state stays text, because parsing it would round large numbers. After a rejection, the editor reopens with the user's text. */
 export const replaceState = (context, { type, id, json, revision }) => offer(context, "Edit state", `of ${id}`, async () => {

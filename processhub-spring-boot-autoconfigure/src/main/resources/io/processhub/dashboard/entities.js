@@ -1,4 +1,4 @@
-import { deleteEntity, replaceState } from "./actions.js";
+import { deleteEntity, eraseEntity, replaceState } from "./actions.js";
 import { read } from "./api.js";
 import { loadProgress, progressCard } from "./child.js";
 import { h } from "./dom.js";
@@ -94,7 +94,9 @@ export const entity = {
   render: (context, { found, missing, messages, moves, progress } = {}) => [
     h("a", { class: "back", href: href("entities", { type: context.params.type }) }, "← Entities"),
     h("div", { class: "title" }, heading(h("span", { class: "id" }, context.params.id)),
-      found && [status(found), h("div", { class: "buttons" }, replaceState(context, found), deleteEntity(context, found))]),
+      found && status(found),
+      (found || missing) && h("div", { class: "buttons" },
+        found && [replaceState(context, found), deleteEntity(context, found)], eraseEntity(context, context.params))),
     progressCard(progress),
     found && details(found),
     missing && card("missing", "Not found", null, empty("This entity is neither stored nor active.")),

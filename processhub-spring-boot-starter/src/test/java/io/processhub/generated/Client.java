@@ -162,18 +162,20 @@ final class Client {
 
     /**
      * Repeat an erasure until it succeeds, and check that no row has a name. It takes up
-     * to three passes, each of which counts as a step.
+     * to three passes, a wait and a final search, each of which counts as a step.
      */
     void erase(Action erasure, String name) {
-        Duration bound = this.run.bound().multipliedBy(3);
+        Duration bound = this.run.bound().multipliedBy(5);
         this.run.await(name + " is erased", bound, () -> {
-            retry(run(erasure), bound);
+            String reply = send(run(erasure), bound);
             List<String> rows = audit().findRowsWith(name);
-            // Without a quorum, the manual requires a repetition after a partition.
-            if (plan().has(Plan.Setting.PRESET) || !plan().isDisruptive()) {
+            if (!reply.startsWith("error")) {
                 assertThat(rows).as("the rows of the erased %s", name).isEmpty();
+                return true;
             }
-            return rows.isEmpty();
+            // Without a quorum, a killed member cannot be told from one that may return.
+            return !plan().has(Plan.Setting.PRESET) && plan().isDisruptive() && reply.contains("A member is missing")
+                    && rows.isEmpty();
         });
     }
 

@@ -38,7 +38,7 @@ class DashboardRepairTest {
         try (Chromium browser = Chromium.start();
                 Shop shop = Shop.start(List.of(Database.class, WalletEntity.class), Shop.WRITABLE,
                         "processhub.durability.store=jdbc", "processhub.messages.max-attempts=1",
-                        "processhub.messages.receivers.wallet.max-concurrent=5",
+                        "processhub.durability.time-limit=3s", "processhub.messages.receivers.wallet.max-concurrent=5",
                         "management.endpoint.processhub.show-values=always")) {
             ProcessHubTemplate hub = shop.hub();
             Stream.of(HTML, "ada", "grace").forEach((id) -> hub.entity(Wallet.class, id).deposit(1, id));
@@ -88,9 +88,24 @@ class DashboardRepairTest {
                     + "document.querySelector('[aria-label=\"Delete ada\"]').click()");
             page.activate("confirm");
             page.awaitText("#missing", "neither stored nor active");
+            previewAndErase(page, shop);
             assertThat(page.problems())
                 .allMatch((problem) -> problem.matches(".*(40[09].*/replace-state|404.*/entity\\?).*"));
         }
+    }
+
+    private static void previewAndErase(BrowserPage page, Shop shop) throws IOException {
+        page.activate("Erase ada");
+        page.awaitText("dialog[open]", "1 message and 0 pauses");
+        page.activate("cancel");
+        shop.hub().entity(Wallet.class, "ada").deposit(1, "again");
+        page.awaitText("#stored-state", "again");
+        page.activate("Erase ada");
+        page.awaitText("dialog[open]", "This erases 1 entity, 1 message and 0 pauses");
+        inspect(page, "erase");
+        page.activate("confirm");
+        page.awaitText("#toast", "Erased 1 entity, 1 message and 0 pauses");
+        page.awaitText("#missing", "neither stored nor active");
     }
 
     private static void actOnFilteredLetters(BrowserPage page, ProcessHubTemplate hub) throws IOException {

@@ -94,7 +94,8 @@ class DashboardServingTest {
             assertThat(shop.get(ENDPOINT + "default/state?id=cart").body()).contains("HIDDEN").doesNotContain("items");
             for (String action : List.of("pause", "resume", "restart", "stop", "move", "drain", "trigger",
                     "retry-message", "discard-message", "retry-dead-letters", "discard-dead-letters",
-                    "discard-messages", "pause-messages", "resume-messages", "replace-state", "delete-entity")) {
+                    "discard-messages", "pause-messages", "resume-messages", "replace-state", "delete-entity",
+                    "erase")) {
                 assertThat(shop.post(ENDPOINT + "default/" + action, "{\"id\": \"cart\"}")).as(action).isEqualTo(405);
             }
         }

@@ -6,12 +6,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
+import io.processhub.ErasureSelector;
+import io.processhub.internal.runtime.CompletedErasure;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.event.EventListener;
 
 /**
  * Publishes operator actions, including rejected ones, as audit events with types such as
@@ -72,7 +75,20 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
             // The reason why a state was rejected can quote that state.
             data.put("refused", operation.equals("replace-state") ? problem.title() : problem.detail());
         }
+        else if (operation.equals("erase") && answer.getBody() instanceof Map<?, ?> counts) {
+            counts.forEach((name, value) -> data.put(name.toString(), value));
+        }
         this.publisher.publishEvent(new AuditApplicationEvent(name(context), type(operation), data));
+    }
+
+    @EventListener
+    public void erased(CompletedErasure erasure) {
+        ErasureSelector selector = erasure.selector();
+        Map<String, @Nullable Object> data = new ActionParameters(erasure.hub(), selector.id(), null, null, null, null,
+                selector.type(), null, null, selector.group(), null, selector.prefix(), null)
+            .data();
+        data.putAll(EntityActions.describe(erasure.result(), false));
+        this.publisher.publishEvent(new AuditApplicationEvent("application", type("erase"), data));
     }
 
     private static String type(String operation) {

@@ -55,12 +55,17 @@ public record EntityActions(OperatedHub hub, @Nullable String type, @Nullable St
     }
 
     /** Erase this entity, the entities with a prefix, or the messages of a group. */
-    public Object erase(@Nullable String prefix, @Nullable String group) {
+    public Object erase(@Nullable String prefix, @Nullable String group, @Nullable String dryRun) {
         rejectChildId("id", this.id);
         rejectChildId("prefix", prefix);
-        ErasureResult result = HubActions
-            .await(this.hub.operations().erase(new ErasureSelector(this.type, this.id, prefix, group)));
-        return Map.of("entities", result.entities(), "messages", result.messages(), "pauses", result.pauses());
+        ErasureSelector selector = new ErasureSelector(this.type, this.id, prefix, group);
+        return Query.flag("dryRun", dryRun) ? describe(HubActions.await(this.hub.hub().previewErasure(selector)), true)
+                : describe(HubActions.await(this.hub.operations().erase(selector)), false);
+    }
+
+    static Map<String, Object> describe(ErasureResult result, boolean dryRun) {
+        return Map.of("entities", result.entities(), "messages", result.messages(), "pauses", result.pauses(), "dryRun",
+                dryRun);
     }
 
     /** Such a value is ambiguous, because an entity's own ID can have the same form. */

@@ -56,10 +56,7 @@ public record MessageOperations(OperatedHub hub, boolean interrupts) {
 
     /** Apply the request parameter {@code interrupt}. */
     public MessageOperations interrupting(@Nullable String given) {
-        if (given != null && !given.equals("true") && !given.equals("false")) {
-            throw Query.invalid("interrupt", given, "true or false", "");
-        }
-        return new MessageOperations(this.hub, "true".equals(given));
+        return new MessageOperations(this.hub, Query.flag("interrupt", given));
     }
 
     /**

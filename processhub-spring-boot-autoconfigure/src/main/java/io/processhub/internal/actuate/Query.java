@@ -151,4 +151,11 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
         return new IllegalArgumentException(name + ": " + value + " (expected: " + expected + ")" + suggestion);
     }
 
+    static boolean flag(String name, @Nullable String given) {
+        if (given != null && !given.equals("true") && !given.equals("false")) {
+            throw invalid(name, given, "true or false", "");
+        }
+        return "true".equals(given);
+    }
+
 }

@@ -48,7 +48,7 @@ public record UnknownParameterAdvisor(Supplier<Dashboard> dashboard) implements 
             Map.entry("entity", Set.of("type", "id")),
             Map.entry("replace-state", Set.of("type", "id", "revision", "json")),
             Map.entry("delete-entity", Set.of("type", "id")),
-            Map.entry("erase", Set.of("type", "id", "prefix", "group")));
+            Map.entry("erase", Set.of("type", "id", "prefix", "group", "dryRun")));
 
     private static final EndpointId ENDPOINT = EndpointId.of("processhub");
 
@@ -67,6 +67,10 @@ public record UnknownParameterAdvisor(Supplier<Dashboard> dashboard) implements 
             // Spring Security adds a parameter to the page's URL after a login.
             if (this.dashboard.get().isPage(String.valueOf(given.get("hub")))) {
                 return invoker.invoke(context);
+            }
+            // The endpoint would receive a JSON null like an absent field, and erase.
+            if (given.containsKey("dryRun") && given.get("dryRun") == null) {
+                return EndpointResponses.of(0, () -> Query.flag("dryRun", "null"));
             }
             Object path = given.getOrDefault("part", given.getOrDefault("operation", ""));
             Set<String> known = BY_PATH.getOrDefault(path.toString(), Set.of());

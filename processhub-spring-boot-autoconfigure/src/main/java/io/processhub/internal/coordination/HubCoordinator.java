@@ -237,6 +237,11 @@ public final class HubCoordinator {
         return this.parts.quorum.status().mayBeReplaced();
     }
 
+    /** Return whether a lost member may return. May be called from any thread. */
+    public boolean missesMember() {
+        return this.parts.registry.retention().missedMember();
+    }
+
     /** See {@link QuorumStatus#isCutOff()}. */
     public boolean isCutOff() {
         return this.parts.quorum.status().isCutOff();

@@ -59,6 +59,8 @@ final class EntityEraser {
 
     private int passes;
 
+    private boolean dryRun;
+
     EntityEraser(ErasureScope scope, @Nullable ErasureStore store, ErasureHost host, EntityMaintenance maintenance) {
         this.scope = scope;
         this.store = store;
@@ -70,18 +72,16 @@ final class EntityEraser {
         return this.called.size() + this.passivated;
     }
 
-    /** Return whether the stores have been searched, or no entities are selected. */
-    boolean hasSearched() {
-        return this.passes > 0 || this.scope.selector().group() != null;
-    }
-
-    /** Return the beginnings of the selected child IDs that some member can activate. */
-    List<String> prefixes() {
-        return definedTypes().stream().map((type) -> this.scope.prefixIn(EntityKeys.PREFIX, type)).toList();
+    /** Count the selected entities. This object erases nothing afterward. */
+    void countOnly() {
+        this.dryRun = true;
+        this.called.addAll(listActive());
+        eraseStored(new Pass());
     }
 
     List<ChildKey> listActive() {
-        return prefixes().stream()
+        return definedTypes().stream()
+            .map((type) -> this.scope.prefixIn(EntityKeys.PREFIX, type))
             .flatMap((prefix) -> this.host.listActive(prefix).stream())
             .filter((key) -> this.scope.hasEntity(key.value()))
             .toList();
@@ -103,6 +103,9 @@ final class EntityEraser {
             // These come second, because the passivation of an empty entity adds one.
             types(KeyOwners.PREFIX)
                 .forEach((type) -> eraseRows(rows, this.scope.prefixIn(KeyOwners.PREFIX, type), pass));
+        }
+        if (this.dryRun) {
+            return;
         }
         for (String type : types) {
             pass.add(limited(
@@ -184,6 +187,10 @@ final class EntityEraser {
 
     void deleteByCalls(List<ChildKey> candidates, Pass pass) {
         Stream<ChildKey> selected = candidates.stream().filter((key) -> this.scope.hasEntity(key.value())).distinct();
+        if (this.dryRun) {
+            selected.forEach(this.called::add);
+            return;
+        }
         for (List<ChildKey> page : selected.gather(Gatherers.windowFixed(PAGE.get())).toList()) {
             this.host.requireChanges();
             pass.add(page.size());
@@ -233,7 +240,7 @@ final class EntityEraser {
 
     private void eraseRows(ErasureStore rows, ChildKey entity, Pass pass) {
         List<EntityRow> found = limited(() -> rows.findEntity(entity));
-        if (found.isEmpty()) {
+        if (found.isEmpty() && !this.dryRun) {
             // An earlier version does not name the owners of keys.
             limited(() -> {
                 rows.deleteKeys(entity);
@@ -262,6 +269,12 @@ final class EntityEraser {
         List<EntityRow> selected = page.stream()
             .filter((row) -> this.scope.hasEntity(KeyOwners.entityOf(row.key()).value()))
             .toList();
+        if (this.dryRun) {
+            this.passivated += selected.stream()
+                .filter((row) -> EntityKeys.isEntity(row.key()) && !this.called.contains(row.key()))
+                .count();
+            return;
+        }
         pass.add(selected.size());
         Set<ChildKey> active = this.host
             .findActive(selected.stream().map(EntityRow::key).filter(EntityKeys::isEntity).toList());

@@ -7,9 +7,9 @@ import java.util.Set;
 import io.processhub.ErasureResult;
 import io.processhub.ErasureSelector;
 import io.processhub.HubNotRunningException;
-import io.processhub.Member;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.entity.EntityMaintenance;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.runtime.Suggestion;
@@ -18,12 +18,16 @@ import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * One erasure. Running work can store more selected data, so the passes are repeated
- * until one finds nothing. Used by one thread.
+ * until one finds nothing. A final search after the commit timeout finds the writes that
+ * no worker could report. Used by one thread.
  */
 public final class Erasure {
+
+    private static final Logger log = EscapingLogger.of(Erasure.class);
 
     private static final Duration PAUSE = Duration.ofMillis(250);
 
@@ -36,15 +40,22 @@ public final class Erasure {
     /** One pass over a large table can take longer than the timeout. */
     private static final int MIN_STALLED_PASSES = 5;
 
+    private static final int MAX_FINAL_SEARCHES = 10;
+
     private final ErasureSelector selector;
 
     private final ErasureHost host;
 
     private final HubStores stores;
 
+    private final @Nullable ErasureStore store;
+
     private final EntityEraser entities;
 
     private final @Nullable MessageEraser messages;
+
+    /** The time of the store up to which the hashes of IDs are removed. */
+    private long hashesUpTo;
 
     public Erasure(ErasureSelector selector, ErasureHost host, EntityMaintenance maintenance) {
         this(selector, host, maintenance, storeOf(maintenance.settings().store().database()));
@@ -55,6 +66,7 @@ public final class Erasure {
         this.selector = selector;
         this.host = host;
         this.stores = maintenance.settings().store();
+        this.store = store;
         this.entities = new EntityEraser(scope, store, host, maintenance);
         this.messages = (store != null) ? new MessageEraser(scope, store, host) : null;
     }
@@ -66,7 +78,6 @@ public final class Erasure {
     /**
      * Check a selector without accessing a store.
      * @throws IllegalArgumentException if the type is unknown, or the ID is too long
-     * @throws ProcessHubException if a worker could not take part
      */
     public static void validate(ErasureSelector selector, ErasureHost host) {
         String type = selector.type();
@@ -76,29 +87,85 @@ public final class Erasure {
         }
         // Creating the key checks the length of the ID.
         var _ = new ErasureScope(selector).single();
-        for (Member worker : host.workers()) {
-            if (!host.supportsErasure(worker)) {
-                throw new ProcessHubException("Cannot erase " + selector + ", because member " + worker.id()
-                        + " runs an earlier version of ProcessHub, whose work could store the data again. Upgrade it first.");
-            }
+    }
+
+    /** Count the selected data without changing it. This method blocks. */
+    public ErasureResult preview() {
+        requireSupport();
+        this.host.requireChanges();
+        this.entities.countOnly();
+        if (this.messages != null) {
+            this.messages.countOnly();
         }
+        return result();
     }
 
     /** Erase the selected data. This method blocks. */
     public ErasureResult run(ErasureRequests requests) {
-        String obstacle = findObstacle();
-        if (obstacle != null) {
-            throw new ProcessHubException("Cannot erase " + this.selector + ", because " + obstacle + ".");
+        requireSupport();
+        requests.whileHolding(this.selector, this::repeatPasses);
+        // The work of a group is fenced by the rows of its messages.
+        for (int searches = 0; this.selector.group() == null; searches++) {
+            if (searches == MAX_FINAL_SEARCHES) {
+                throw incomplete(this.selector, null);
+            }
+            awaitOpenCommits();
+            if (requests.whileHolding(this.selector, this::runFinalSearch)) {
+                break;
+            }
         }
-        try (ErasureRequests.Exchange workers = requests.open(this.selector)) {
-            repeatPasses(workers);
-        }
+        return result();
+    }
+
+    private ErasureResult result() {
         return (this.messages != null)
                 ? new ErasureResult(this.entities.entities(), this.messages.messages(), this.messages.pauses())
                 : new ErasureResult(this.entities.entities(), 0, 0);
     }
 
-    private void repeatPasses(ErasureRequests.Exchange workers) {
+    /** No row fences the open transaction of a stateless entity on a lost worker. */
+    private void awaitOpenCommits() {
+        if (this.store != null) {
+            Duration timeout = this.store.commitTimeout();
+            // One half allows for differing clocks, and the other for reading those rows.
+            this.hashesUpTo = this.store.now() + timeout.toMillis() / 2;
+            long end = Time.after(timeout);
+            log.debug("The final search for {} begins in {}.", this.selector, timeout);
+            while (!Time.hasPassed(end)) {
+                pause(this.selector);
+            }
+        }
+    }
+
+    /** Return whether nothing was left, or throw if no search can show that. */
+    private boolean runFinalSearch(ErasureRequests.Exchange workers) {
+        if (!repeatPasses(workers)) {
+            return false;
+        }
+        try {
+            ErasureStore tables = this.store;
+            boolean fenced = tables == null || this.host.statements().run(() -> {
+                tables.deleteHashes(new ErasureScope(this.selector).single(), this.hashesUpTo);
+                return tables.enforcesCommitTimeout();
+            });
+            if (workers.missesMember() && !(fenced && this.host.requiresLease())) {
+                throw new ProcessHubException("A member is missing, and may still have or store selected data, because "
+                        + (this.host.requiresLease() ? "this database does not end its transactions"
+                                : "the hub has no quorum strategy")
+                        + ". It counts as missing until it returns, another member takes its address, or a day has passed.");
+            }
+            if (this.messages != null) {
+                this.messages.requireKnownOrigins();
+            }
+            return true;
+        }
+        catch (RuntimeException ex) {
+            throw incomplete(this.selector, ex);
+        }
+    }
+
+    /** Run passes until one is clean, and return whether none has found anything. */
+    private boolean repeatPasses(ErasureRequests.Exchange workers) {
         long fewest = Long.MAX_VALUE;
         long progressedAt = Time.nanos();
         int stalled = 0;
@@ -112,6 +179,14 @@ public final class Erasure {
                 throw incomplete(this.selector, pass.failure());
             }
             pause(this.selector);
+        }
+        return fewest == Long.MAX_VALUE;
+    }
+
+    private void requireSupport() {
+        String obstacle = findObstacle();
+        if (obstacle != null) {
+            throw new ProcessHubException("Cannot erase " + this.selector + ", because " + obstacle + ".");
         }
     }
 
@@ -140,27 +215,16 @@ public final class Erasure {
     Pass runPass(ErasureRequests.Exchange workers, Duration wait) {
         Pass pass = new Pass();
         try {
-            boolean searched = this.entities.hasSearched();
             awaitWork(workers, wait, pass);
-            List<String> prefixes = this.entities.prefixes();
             boolean anyActive = !this.entities.listActive().isEmpty();
-            if (expectsLateCommits(workers)) {
-                pass.failed(new ProcessHubException("A worker has just been lost, and may still commit messages"));
-            }
             if (this.messages != null) {
-                this.messages.eraseMessages(workers, prefixes, pass);
+                this.messages.eraseMessages(workers, pass);
             }
             if (anyActive) {
                 pass.add(1);
                 this.entities.deleteByCalls(this.entities.listActive(), pass);
             }
             this.entities.eraseStored(pass);
-            if (this.messages != null && pass.isClean()
-                    && (!searched || !prefixes.containsAll(this.entities.prefixes()))) {
-                // The snapshot omits entities without a row, and those of a new type. One
-                // may have sent a message since, and then deleted itself.
-                pass.add(1);
-            }
             // Pauses come last, so that a crash releases no selected message.
             if (this.messages != null && pass.isClean()) {
                 this.messages.erasePauses(pass);
@@ -178,21 +242,15 @@ public final class Erasure {
     private void awaitWork(ErasureRequests.Exchange workers, Duration wait, Pass pass) {
         long end = Time.after(wait);
         List<ErasureMessage.UnfinishedWork> unfinished = workers.findUnfinished();
-        while ((!unfinished.isEmpty() || expectsLateCommits(workers)) && !Time.hasPassed(end)) {
+        while (!unfinished.isEmpty() && !Time.hasPassed(end)) {
             pause(this.selector);
             unfinished = workers.findUnfinished();
         }
         if (!unfinished.isEmpty()) {
             pass.add(unfinished.size());
-            pass.failed(
-                    new ProcessHubException("The work of child '" + unfinished.getFirst().child() + "' has not ended"));
+            pass.failed(new ProcessHubException("The work of child '" + unfinished.getFirst().child()
+                    + "' has not ended. Check that it does not wait for this erasure."));
         }
-    }
-
-    /** No row fences the open transaction of a stateless entity on a frozen worker. */
-    private boolean expectsLateCommits(ErasureRequests.Exchange workers) {
-        return this.messages != null && this.selector.group() == null
-                && workers.hasLostWorkerWithin(this.messages.commitTimeout());
     }
 
     static void pause(ErasureSelector selector) {

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildKey;
 import io.processhub.Member;
+import io.processhub.internal.message.ErasedMessages;
 import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.store.StatementLimit;
 
@@ -22,11 +23,8 @@ public interface ErasureHost {
     /** Return the workers, without blocking. */
     List<Member> workers();
 
-    /**
-     * Return whether a worker's version understands the requests of an erasure, without
-     * blocking.
-     */
-    boolean supportsErasure(Member worker);
+    /** Return whether a member that is cut off has to stop its work. */
+    boolean requiresLease();
 
     /** Return the types of all members that may be entity types. */
     Set<String> entityTypes();
@@ -54,6 +52,8 @@ public interface ErasureHost {
 
     /** Let running methods find out whether their messages have been withdrawn. */
     void announceWithdrawals();
+
+    ErasedMessages messages();
 
     SharedTexts texts();
 

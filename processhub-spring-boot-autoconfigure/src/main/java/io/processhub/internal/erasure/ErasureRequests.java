@@ -7,9 +7,11 @@ import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
 import io.processhub.ErasureResult;
@@ -23,8 +25,6 @@ import io.processhub.internal.protocol.ErasureMessage.Step;
 import io.processhub.internal.protocol.ErasureMessage.UnfinishedWork;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.Scheduler;
-import io.processhub.internal.time.Time;
-import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of this member's erasures to workers. Thread-safe. */
 public final class ErasureRequests {
@@ -32,6 +32,14 @@ public final class ErasureRequests {
     private static final Duration RESEND_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /**
+     * As many as can share a search. Each hold adds requests to all workers, and a check
+     * to every delivery.
+     */
+    private static final int MAX_HOLDING = 100;
+
+    private final Semaphore places = new Semaphore(MAX_HOLDING, true);
 
     private final Cluster cluster;
 
@@ -41,20 +49,9 @@ public final class ErasureRequests {
 
     private final Map<Long, BlockingQueue<ErasureResponse>> pending = new ConcurrentHashMap<>();
 
-    /** The {@link Time#nanos()} at which a worker last left without notice. */
-    private volatile @Nullable Long workerLostAt;
-
     public ErasureRequests(Cluster cluster, ErasureHost host) {
         this.cluster = cluster;
         this.host = host;
-    }
-
-    /** Record the remaining nodes, before the host's workers change. Never blocks. */
-    public void nodesChanged(List<String> nodes) {
-        // This member has no node until its first notification has been processed.
-        if (this.host.workers().stream().map(Member::node).anyMatch((id) -> !id.isEmpty() && !nodes.contains(id))) {
-            this.workerLostAt = Time.nanos();
-        }
     }
 
     public void receive(ErasureResponse response) {
@@ -64,16 +61,16 @@ public final class ErasureRequests {
         }
     }
 
-    /** Let a worker run an erasure, and wait for its result. */
-    public ErasureResult runOn(Member worker, ErasureSelector selector) {
+    /** Let a worker run or preview an erasure, and wait for its result. */
+    public ErasureResult runOn(Member worker, ErasureSelector selector, Step step) {
         Exchange exchange = new Exchange(selector);
         while (true) {
             ErasureResponse response;
             try {
-                response = exchange.request(worker, Step.RUN);
+                response = exchange.request(worker, step);
             }
             catch (ProcessHubException ex) {
-                throw Erasure.incomplete(selector, ex);
+                throw (step == Step.RUN) ? Erasure.incomplete(selector, ex) : ex;
             }
             if (response.failure() != null) {
                 throw new ProcessHubException(response.failure());
@@ -85,11 +82,16 @@ public final class ErasureRequests {
         }
     }
 
-    /** Begin to hold back the selected messages on all workers. */
-    Exchange open(ErasureSelector selector) {
-        Exchange exchange = new Exchange(selector);
-        exchange.renew();
-        return exchange;
+    /** Run passes while all workers hold back the selected messages. */
+    boolean whileHolding(ErasureSelector selector, Predicate<Exchange> passes) {
+        this.places.acquireUninterruptibly();
+        try (Exchange exchange = new Exchange(selector)) {
+            exchange.renew();
+            return passes.test(exchange);
+        }
+        finally {
+            this.places.release();
+        }
     }
 
     /** The requests of one erasure. */
@@ -100,6 +102,8 @@ public final class ErasureRequests {
         private final ErasureSelector selector;
 
         private boolean closed;
+
+        private volatile boolean missesMember;
 
         Exchange(ErasureSelector selector) {
             this.selector = selector;
@@ -112,16 +116,17 @@ public final class ErasureRequests {
         List<UnfinishedWork> findUnfinished() {
             ErasureRequests.this.host.requireChanges();
             List<Member> workers = ErasureRequests.this.host.workers();
-            return workers.stream()
+            List<ErasureResponse> responses = workers.stream()
                 .gather(Gatherers.mapConcurrent(Math.max(1, workers.size()),
                         (Member worker) -> request(worker, Step.HOLD)))
-                .flatMap((response) -> response.unfinished().stream())
                 .toList();
+            this.missesMember = responses.stream().anyMatch(ErasureResponse::missesMember);
+            return responses.stream().flatMap((response) -> response.unfinished().stream()).toList();
         }
 
-        boolean hasLostWorkerWithin(Duration time) {
-            Long lostAt = ErasureRequests.this.workerLostAt;
-            return lostAt != null && Time.since(lostAt).compareTo(time) < 0;
+        /** Return whether a worker's last response has reported a missing member. */
+        boolean missesMember() {
+            return this.missesMember;
         }
 
         private ErasureResponse request(Member worker, Step step) {
@@ -151,12 +156,9 @@ public final class ErasureRequests {
         }
 
         private void send(Member worker, long number, Step step) {
-            if (ErasureRequests.this.host.supportsErasure(worker)) {
-                ErasureRequests.this.cluster.send(worker.node(),
-                        new ErasureRequest(ErasureRequests.this.host.node(), number, this.id, step,
-                                this.selector.type(), this.selector.id(), this.selector.prefix(),
-                                this.selector.group()));
-            }
+            ErasureRequests.this.cluster.send(worker.node(),
+                    new ErasureRequest(ErasureRequests.this.host.node(), number, this.id, step, this.selector.type(),
+                            this.selector.id(), this.selector.prefix(), this.selector.group()));
         }
 
         private void notifyWorkers(Step step) {

@@ -12,6 +12,7 @@ import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.StoredGroup;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.StoredOrigin;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what an erasure selects. This class performs no I/O and reads no clock. */
@@ -65,6 +66,26 @@ public record ErasureScope(ErasureSelector selector) implements ErasureHolds.Sel
         String group = this.selector.group();
         return (group != null) ? group.equals(StoredGroup.in(context))
                 : hasEntity(sender) || hasEntity(receiver) || hasOrigin(context);
+    }
+
+    boolean senderStays(ErasureStore.MessageRow row) {
+        return !hasEntity(row.sender()) && !hasOrigin(row.json());
+    }
+
+    /** Return whether a selected message has a compensation that is not selected. */
+    boolean owesCompensation(ErasureStore.MessageRow row) {
+        return row.compensation() != null && senderStays(row) && !hasCompensation(row.compensation());
+    }
+
+    /**
+     * Return whether a selected row is an undelivered compensation between children that
+     * stay. A group's dead letters are not kept, because no other selector may reach
+     * them.
+     */
+    boolean keepsCompensation(ErasureStore.MessageRow row) {
+        return (row.section() == ErasureStore.Section.PENDING
+                || row.section() == ErasureStore.Section.DEAD && this.selector.group() == null)
+                && StoredOrigin.isCompensation(row.json()) && !hasOrigin(row.json()) && !hasEntity(row.receiver());
     }
 
     boolean hasCompensation(@Nullable String json) {

@@ -1,24 +1,27 @@
 package io.processhub.internal.erasure;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.processhub.ChildKey;
+import io.processhub.MessageIncidentEvent;
+import io.processhub.ProcessHubException;
 import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.ErasureStore.Section;
+import io.processhub.internal.store.StoredOrigin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Erases messages and pauses. Used by one thread.
  * <p>
  * The receiver of a running message may serve other tenants, whose calls would fail
  * together with the commit of a deleted message. That message is therefore only canceled.
- * A later pass finds what its work has stored.
+ * A later pass finds what its work has stored. A cancellation drops the compensation, so
+ * a message that owes one is only awaited.
  */
 final class MessageEraser {
 
@@ -38,6 +41,9 @@ final class MessageEraser {
 
     private long pauses;
 
+    /** The ID of a compensation without an original sender in the last snapshot. */
+    private volatile @Nullable String withoutOrigin;
+
     MessageEraser(ErasureScope scope, ErasureStore store, ErasureHost host) {
         this.scope = scope;
         this.store = store;
@@ -48,8 +54,15 @@ final class MessageEraser {
         return this.messages;
     }
 
-    Duration commitTimeout() {
-        return this.store.commitTimeout();
+    /** Count the selected rows without changing them. */
+    void countOnly() {
+        this.store.searchMessages(this.scope.selector(), (page) -> {
+            List<MessageRow> rows = page.stream().filter(this.scope::hasRow).toList();
+            this.pauses += rows.stream().filter((row) -> row.section() == Section.PAUSE).count();
+            count(rows.stream()
+                .filter((row) -> row.section() != Section.PAUSE && !this.scope.keepsCompensation(row))
+                .toList());
+        });
     }
 
     long pauses() {
@@ -58,25 +71,34 @@ final class MessageEraser {
 
     /**
      * Only a snapshot shows that no message remains. A worker without a hold can move a
-     * message, or send its successor, to a page that has already been read. An entity in
-     * the snapshot can still send, and delete itself before any later search.
+     * message, or send its successor, to a page that has already been read.
      */
-    void eraseMessages(ErasureRequests.Exchange workers, List<String> prefixes, Pass pass) {
+    void eraseMessages(ErasureRequests.Exchange workers, Pass pass) {
         this.foundPauses.clear();
-        ErasureStore.Snapshot all = this.store.findInSnapshot(this.scope.selector(), prefixes, this.scope::hasRow);
+        this.withoutOrigin = null;
+        List<MessageRow> all = this.store.findInSnapshot(this.scope.selector(), (row) -> {
+            if (StoredOrigin.isCompensation(row.json()) && StoredOrigin.in(row.json()) == null) {
+                this.withoutOrigin = row.id();
+            }
+            return this.scope.hasRow(row);
+        });
         if (all == null) {
             this.store.searchMessages(this.scope.selector(), (page) -> erase(page, workers, pass));
             // A failed search must not count as a pass that has found only one row.
             pass.add(1);
         }
-        else if (!all.messages().isEmpty()) {
+        else if (!all.isEmpty()) {
             this.host.statements().run(() -> {
-                erase(all.messages(), workers, pass);
+                erase(all, workers, pass);
                 return true;
             });
         }
-        if (all != null && all.entities().stream().map(ChildKey::value).anyMatch(this.scope::hasEntity)) {
-            pass.add(1);
+    }
+
+    void requireKnownOrigins() {
+        if (this.withoutOrigin != null) {
+            throw new ProcessHubException("An earlier version has stored the onFailure message " + this.withoutOrigin
+                    + " without its original sender, which may be selected. Have that message delivered, or discard it.");
         }
     }
 
@@ -109,7 +131,8 @@ final class MessageEraser {
 
     private void deleteOrCancel(List<MessageRow> rows, Set<String> running) {
         List<MessageRow> canceled = rows.stream()
-            .filter((row) -> running.contains(row.id())
+            .filter((row) -> running.contains(row.id()) && !this.scope.owesCompensation(row)
+                    && !this.scope.keepsCompensation(row)
                     && (row.section() == Section.PENDING || row.section() == Section.DEAD))
             .toList();
         if (!canceled.isEmpty()) {
@@ -118,7 +141,28 @@ final class MessageEraser {
             changed.forEach((row) -> this.withdrawn.add(row.id()));
             this.host.announceWithdrawals();
         }
-        count(this.store.deleteMessages(rows.stream().filter((row) -> !running.contains(row.id())).toList()));
+        giveUp(rows.stream().filter((row) -> !running.contains(row.id())).toList());
+    }
+
+    private void giveUp(List<MessageRow> rows) {
+        boolean group = this.scope.selector().group() != null;
+        List<MessageRow> others = new ArrayList<>();
+        for (MessageRow row : rows) {
+            if (this.scope.keepsCompensation(row)) {
+                this.host.messages().detach(row, group);
+            }
+            else if (row.section() == Section.PENDING && this.scope.owesCompensation(row)) {
+                this.messages += this.host.messages().compensate(row, group) ? 1 : 0;
+            }
+            else {
+                others.add(row);
+            }
+        }
+        List<MessageRow> deleted = this.store.deleteMessages(others);
+        count(deleted);
+        deleted.stream()
+            .filter((row) -> row.section() == Section.PENDING && this.scope.senderStays(row))
+            .forEach((row) -> this.host.messages().report(MessageIncidentEvent.Kind.DISCARDED, row));
     }
 
     /** The running copy of a started message is counted instead of its name. */

@@ -7,6 +7,7 @@ import io.processhub.MessageIncidentEvent;
 import io.processhub.ProcessHubEvent;
 import io.processhub.StateLostEvent;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.runtime.CompletedErasure;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -102,6 +103,12 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
     @Override
     public void messageIncident(MessageIncidentEvent event) {
         this.incidents.add(() -> publish(event));
+    }
+
+    /** Publish on the thread of the erasure, because a full queue drops events. */
+    @Override
+    public void erased(CompletedErasure event) {
+        publish(event);
     }
 
     private void publish(Object event) {

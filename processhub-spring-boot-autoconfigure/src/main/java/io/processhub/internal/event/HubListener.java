@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import io.processhub.MessageIncidentEvent;
 import io.processhub.ProcessHubEvent;
 import io.processhub.StateLostEvent;
+import io.processhub.internal.runtime.CompletedErasure;
 
 /**
  * Receives the events of a hub. Called from any thread, including the hub's loop, and
@@ -30,6 +31,10 @@ public interface HubListener extends Consumer<ProcessHubEvent> {
     default void messageIncident(MessageIncidentEvent event) {
     }
 
+    /** Receive the report of an erasure. */
+    default void erased(CompletedErasure event) {
+    }
+
     /** Return a listener that notifies this listener and then the given one. */
     default HubListener and(HubListener other) {
         HubListener first = this;
@@ -45,6 +50,12 @@ public interface HubListener extends Consumer<ProcessHubEvent> {
             public void stateLost(StateLostEvent event) {
                 first.stateLost(event);
                 other.stateLost(event);
+            }
+
+            @Override
+            public void erased(CompletedErasure event) {
+                first.erased(event);
+                other.erased(event);
             }
 
             @Override

@@ -24,7 +24,6 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
 
     @Override
     public void nodesChanged(String self, List<String> nodes) {
-        this.erasures.nodesChanged(nodes);
         this.states.nodesChanged(nodes);
         this.hosting.delivery().cancellations().workersChanged(self, nodes);
         this.view.post(new CoordinatorInput.NodesChanged(self, nodes));

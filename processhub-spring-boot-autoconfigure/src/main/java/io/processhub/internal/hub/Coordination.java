@@ -95,6 +95,11 @@ record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership ownershi
     }
 
     @Override
+    public boolean missesMember() {
+        return this.coordinator.missesMember();
+    }
+
+    @Override
     public boolean isCutOff() {
         return this.coordinator.isCutOff() && !hasEnded();
     }

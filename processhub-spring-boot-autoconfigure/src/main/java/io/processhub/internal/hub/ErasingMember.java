@@ -15,6 +15,7 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.internal.erasure.ErasureHost;
 import io.processhub.internal.mailbox.HubCommand;
+import io.processhub.internal.message.ErasedMessages;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.Withdrawal;
@@ -53,8 +54,8 @@ record ErasingMember(HubRun run, ChildTypes types, Cluster cluster, StatementLim
     }
 
     @Override
-    public boolean supportsErasure(Member worker) {
-        return isSelf(worker) || this.run.hosting().delivery().limits().reportsActivity(worker.id());
+    public boolean requiresLease() {
+        return this.run.view().quorum().required() > 0;
     }
 
     @Override
@@ -128,6 +129,11 @@ record ErasingMember(HubRun run, ChildTypes types, Cluster cluster, StatementLim
     @Override
     public SharedTexts texts() {
         return this.cluster.texts();
+    }
+
+    @Override
+    public ErasedMessages messages() {
+        return this.run.hosting().delivery().erased();
     }
 
 }

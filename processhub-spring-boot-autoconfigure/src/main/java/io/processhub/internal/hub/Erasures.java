@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 import io.processhub.ErasureResult;
@@ -20,12 +19,19 @@ import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.erasure.Erasure;
 import io.processhub.internal.erasure.ErasureRequests;
 import io.processhub.internal.erasure.ErasureScope;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.ErasureMessage.ErasureRequest;
 import io.processhub.internal.protocol.ErasureMessage.ErasureResponse;
+import io.processhub.internal.protocol.ErasureMessage.Step;
 import io.processhub.internal.protocol.ErasureMessage.UnfinishedWork;
+import io.processhub.internal.runtime.CompletedErasure;
+import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.StatementLimit;
+import io.processhub.internal.store.StoredMessage;
+import org.slf4j.Logger;
 
 /**
  * Starts this member's erasures, and takes part in those of other members. A member that
@@ -34,18 +40,12 @@ import io.processhub.internal.store.StatementLimit;
  */
 final class Erasures {
 
+    private static final Logger log = EscapingLogger.of(Erasures.class);
+
     private static final Executor THREADS = Threads.virtual("processhub-erasure")::start;
 
     /** A repeated request must not erase what has been stored since the erasure ended. */
     private static final Duration RESULT_RETENTION = Duration.ofMinutes(10);
-
-    /**
-     * As many as can share a search. Each running erasure adds requests to all workers,
-     * and a check to every delivery.
-     */
-    private static final int MAX_RUNNING = 100;
-
-    private final Semaphore places = new Semaphore(MAX_RUNNING, true);
 
     private final HubRun run;
 
@@ -67,41 +67,61 @@ final class Erasures {
         this.requests = new ErasureRequests(setup.cluster(), this.host);
     }
 
-    CompletableFuture<ErasureResult> start(ErasureSelector selector) {
+    CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
+        StoredMessage message = ChildIdentity.currentMessageIn(this.run.hosting().threads().monitor());
+        if (message != null && new ErasureScope(selector).concerns(message)) {
+            throw new ProcessHubException("Cannot erase " + selector
+                    + " from a message that this erasure selects, because"
+                    + " it would wait for that message. Use a message whose sender, receiver, group and onFailure message are not selected.");
+        }
+        CompletableFuture<ErasureResult> result = start(selector, Step.RUN);
+        String hub = this.setup.hubId();
+        OperatorCommandRouter.logRequest(hub, "erase " + selector);
+        boolean byOperator = Requester.current().map(Requester::operator).isPresent();
+        // A caller that cancels the copy does not suppress the record.
+        return result.whenComplete((counts, failure) -> {
+            if (failure != null) {
+                log.warn("Hub {}: Failed to erase {}: {}", hub, selector, result.exceptionNow().getMessage());
+                return;
+            }
+            log.info("Hub {}: Erased {} (entities: {}, messages: {}, pauses: {})", hub, selector, counts.entities(),
+                    counts.messages(), counts.pauses());
+            if (!byOperator) {
+                this.setup.listener().erased(new CompletedErasure(hub, selector, counts));
+            }
+        }).copy();
+    }
+
+    CompletableFuture<ErasureResult> preview(ErasureSelector selector) {
+        return start(selector, Step.PREVIEW);
+    }
+
+    private CompletableFuture<ErasureResult> start(ErasureSelector selector, Step step) {
         if (this.setup.cluster().isCallOnly()) {
-            return forward(selector);
+            return forward(selector, step);
         }
         this.run.gate().requireChanges();
         Erasure.validate(selector, this.host);
         this.run.participation().takeChildren();
-        return runHere(selector);
+        return runHere(selector, step);
     }
 
-    private CompletableFuture<ErasureResult> runHere(ErasureSelector selector) {
+    private CompletableFuture<ErasureResult> runHere(ErasureSelector selector, Step step) {
         EntityMaintenance maintenance = new EntityMaintenance(this.setup.states(), this.setup.types());
         return CompletableFuture.supplyAsync(() -> {
-            this.places.acquireUninterruptibly();
-            try {
-                return new Erasure(selector, this.host, maintenance).run(this.requests);
-            }
-            finally {
-                this.places.release();
-            }
+            Erasure erasure = new Erasure(selector, this.host, maintenance);
+            return (step == Step.RUN) ? erasure.run(this.requests) : erasure.preview();
         }, THREADS);
     }
 
-    private CompletableFuture<ErasureResult> forward(ErasureSelector selector) {
+    private CompletableFuture<ErasureResult> forward(ErasureSelector selector, Step step) {
         this.run.gate().requireCalls();
         Member worker = Stream.concat(this.run.view().acceptingMembers().stream(), this.host.workers().stream())
             .findFirst()
             .orElseThrow(() -> new ProcessHubException(
                     "Cannot erase " + selector + ", because " + WorkerView.NO_WORKER + "."));
         Erasure.validate(selector, this.host);
-        return CompletableFuture.supplyAsync(() -> this.requests.runOn(worker, selector), THREADS);
-    }
-
-    void nodesChanged(List<String> nodes) {
-        this.requests.nodesChanged(nodes);
+        return CompletableFuture.supplyAsync(() -> this.requests.runOn(worker, selector, step), THREADS);
     }
 
     /** Handle a message without blocking. */
@@ -111,7 +131,7 @@ final class Erasures {
             case ErasureRequest request -> {
                 switch (request.step()) {
                     case HOLD -> this.setup.cluster().send(request.replyTo(), hold(request));
-                    case RUN -> this.setup.cluster().send(request.replyTo(), runForCaller(request));
+                    case RUN, PREVIEW -> this.setup.cluster().send(request.replyTo(), runForCaller(request));
                     case RELEASE -> this.run.hosting().delivery().erasures().release(request.erasure());
                 }
             }
@@ -124,17 +144,17 @@ final class Erasures {
         this.entities.activating()
             .filter((key) -> scope.hasEntity(key.value()))
             .forEach((key) -> unfinished.add(new UnfinishedWork(key, "")));
-        return new ErasureResponse(request.request(), unfinished, null, null);
+        return new ErasureResponse(request.request(), unfinished, null, null, this.run.view().missesMember());
     }
 
     private ErasureResponse runForCaller(ErasureRequest request) {
         CompletableFuture<ErasureResult> result = this.forCallers
-            .computeIfAbsent(request.erasure(), (id) -> runHere(request.selector()).whenComplete(
+            .computeIfAbsent(request.erasure(), (id) -> runHere(request.selector(), request.step()).whenComplete(
                     (_, _) -> this.run.member().scheduler().after(RESULT_RETENTION, () -> this.forCallers.remove(id))));
         Future.State state = result.state();
         return new ErasureResponse(request.request(), List.of(),
                 (state == Future.State.SUCCESS) ? result.resultNow() : null,
-                (state == Future.State.FAILED) ? String.valueOf(result.exceptionNow().getMessage()) : null);
+                (state == Future.State.FAILED) ? String.valueOf(result.exceptionNow().getMessage()) : null, false);
     }
 
 }

@@ -63,6 +63,11 @@ interface HubView {
         return false;
     }
 
+    /** Return whether a member has disappeared, and may return. */
+    default boolean missesMember() {
+        return false;
+    }
+
     /** Return whether this voter has neither all votes nor a commit of the arbiter. */
     default boolean isCutOff() {
         return false;

@@ -496,9 +496,13 @@ public final class LocalHub implements Hub {
     }
 
     CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
-        CompletableFuture<ErasureResult> result = this.run.erasures().start(selector);
-        logRequest("erase " + selector);
+        CompletableFuture<ErasureResult> result = this.run.erasures().erase(selector);
         return guard(result, (key) -> new ErasureScope(selector).hasEntity(key.value()), "erase()");
+    }
+
+    /** Count what an erasure would remove. */
+    public CompletableFuture<ErasureResult> previewErasure(ErasureSelector selector) {
+        return this.run.erasures().preview(selector);
     }
 
     public MessageDelivery messages() {

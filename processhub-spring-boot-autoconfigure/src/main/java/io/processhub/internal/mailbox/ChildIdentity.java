@@ -10,6 +10,7 @@ import io.processhub.ReceivedMessage;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.progress.WorkHandle;
 import io.processhub.internal.runtime.ThreadContext;
+import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,6 +94,13 @@ public final class ChildIdentity implements ThreadContext.Identity, ExecutionMon
         ChildIdentity current = current();
         return (current != null && current.call instanceof MessageAttempt attempt)
                 ? new ReceivedMessage(attempt.message().id(), attempt.context().get(MessageAttempt.FAILURE)) : null;
+    }
+
+    /** Return the message that the current thread is executing for a hub, if any. */
+    public static @Nullable StoredMessage currentMessageIn(ExecutionMonitor hub) {
+        ChildIdentity current = current();
+        return (current != null && current.monitor == hub && current.call instanceof MessageAttempt attempt)
+                ? attempt.message() : null;
     }
 
     /** Return whether the current thread runs a child's code. */

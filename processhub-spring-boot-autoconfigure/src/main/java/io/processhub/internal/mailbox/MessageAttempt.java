@@ -12,6 +12,7 @@ import io.processhub.internal.chain.Kind;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.StoredOrigin;
 import io.processhub.internal.transaction.MessageOutbox;
 import io.processhub.internal.type.DeclaredExceptions;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<
     /**
      * The context entry of a compensation that describes why the original message failed.
      */
-    public static final String FAILURE = "message-failure";
+    public static final String FAILURE = StoredOrigin.FAILURE;
 
     /** How an attempt has ended. */
     public enum Verdict {

@@ -145,6 +145,10 @@ public final class MessageDelivery {
         return this.commits.cancellations();
     }
 
+    public ErasedMessages erased() {
+        return new ErasedMessages(this.commits, this.inboxes, this.attempts, incidents());
+    }
+
     public ErasureHolds erasures() {
         return this.inboxes.erasures();
     }

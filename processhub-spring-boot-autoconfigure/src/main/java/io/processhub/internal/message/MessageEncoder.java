@@ -45,8 +45,7 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
 
     private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
 
-    private static final Type CONTEXT = ResolvableType.forClassWithGenerics(Map.class, String.class, String.class)
-        .getType();
+    static final Type CONTEXT = ResolvableType.forClassWithGenerics(Map.class, String.class, String.class).getType();
 
     /**
      * The entries of the stored context that have the options, which earlier versions

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message about an erasure. These messages bypass the coordinator. A request is
- * repeated until it has a response, and is sent only to workers that support erasures.
+ * repeated until it has a response.
  */
 public sealed interface ErasureMessage extends Message {
 
@@ -24,7 +24,13 @@ public sealed interface ErasureMessage extends Message {
         /**
          * Run the erasure for a member that only calls, and report whether it has ended.
          */
-        RUN
+        RUN,
+
+        /**
+         * Like {@link #RUN}, but only count. A version that does not know this step
+         * ignores the request, whereas it would ignore a flag and erase.
+         */
+        PREVIEW
 
     }
 
@@ -40,7 +46,7 @@ public sealed interface ErasureMessage extends Message {
 
     /** The response to any step. It has a result or a failure once a run has ended. */
     record ErasureResponse(long request, List<UnfinishedWork> unfinished, @Nullable ErasureResult result,
-            @Nullable String failure) implements ErasureMessage {
+            @Nullable String failure, boolean missesMember) implements ErasureMessage {
     }
 
     /**

@@ -41,6 +41,8 @@ public final class TombstoneRetention {
      */
     private final Set<MemberId> missing = new HashSet<>();
 
+    private volatile boolean missedMember;
+
     private boolean longer;
 
     private boolean warned;
@@ -74,8 +76,14 @@ public final class TombstoneRetention {
             .missesMember(this.member.now().minus(this.usual.multipliedBy(EXTENSION_FACTOR)));
     }
 
+    /** Return {@link #missesMember()} as of the last evaluation, on any thread. */
+    public boolean missedMember() {
+        return this.missedMember;
+    }
+
     /** Re-evaluate the retention. Called periodically and on membership changes. */
     void reevaluate() {
+        this.missedMember = missesMember();
         this.missing.removeIf((id) -> !this.member.membership().isPresent(id));
         // Also extend the retention shortly after a join: a member that has just returned
         // may not have received all updates yet.

@@ -20,14 +20,29 @@ public interface ErasureStore {
     /**
      * Return all selected messages and pauses that existed at one moment during this
      * call, or {@code null} if the messages exceed a page.
-     * @param prefixes the beginnings of the selected entities' child IDs
      * @param selected decides about the rows that may concern the selector, on any thread
      * and without blocking
      */
-    @Nullable Snapshot findInSnapshot(ErasureSelector selector, List<String> prefixes, Predicate<MessageRow> selected);
+    @Nullable List<MessageRow> findInSnapshot(ErasureSelector selector, Predicate<MessageRow> selected);
 
     /** Return how long after its last write a child's transaction can still commit. */
     Duration commitTimeout();
+
+    boolean enforcesCommitTimeout();
+
+    /** Return the time with which rows are written, in milliseconds since 1970. */
+    long now();
+
+    /**
+     * Delete the rows that have only a hash of a child's ID: the records of removals, the
+     * requests for interrupts, and the positions of removed messages. No prefix selects a
+     * hash, so this includes those of other children. Members need them only for some
+     * seconds.
+     * @param entity the only entity whose record of removal to delete, or {@code null}
+     * for all
+     * @param upTo the time after which records and requests are kept
+     */
+    void deleteHashes(@Nullable ChildKey entity, long upTo);
 
     /**
      * Pass pages of messages and pauses to an action. They include all that concern a
@@ -91,15 +106,7 @@ public interface ErasureStore {
      * content of a pause
      */
     record MessageRow(Section section, long readyAt, long sequence, String slot, String id, String sender,
-            String receiver, @Nullable String compensation, String json) {
-    }
-
-    /**
-     * The rows at one moment.
-     *
-     * @param entities includes the first entity with each prefix, and may include others
-     */
-    record Snapshot(List<MessageRow> messages, List<ChildKey> entities) {
+            String receiver, @Nullable String compensation, String json, String method, int attempts) {
     }
 
     /** An entity, and the epoch of its last activation. */

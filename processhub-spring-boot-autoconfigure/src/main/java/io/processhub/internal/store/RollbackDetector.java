@@ -1,6 +1,7 @@
 package io.processhub.internal.store;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -35,6 +36,13 @@ public final class RollbackDetector {
      */
     public static final UUID REMOVAL = new UUID(0, 0);
 
+    /**
+     * The key that records when an erasure last deleted records of removals. It replaces
+     * them for a member that was frozen or cut off, and identifies no entity.
+     */
+    public static final TransactionalStore.KeyId ERASURE = new TransactionalStore.KeyId(ChildKey.of("@erasure"),
+            new UUID(0, 1));
+
     /** The version in the sample of a removed row. */
     private static final long DELETED = Long.MAX_VALUE;
 
@@ -48,6 +56,8 @@ public final class RollbackDetector {
     private final ConditionalEntityStore entities;
 
     private final TransactionalStore database;
+
+    private final InstantSource clock;
 
     private final Deque<Sample> writes = new ArrayDeque<>();
 
@@ -75,12 +85,14 @@ public final class RollbackDetector {
      *
      * @param content a hash of the content, or 0 if the row is empty
      */
-    private record Sample(ChildKey row, long epoch, long version, int content, boolean written, long interval) {
+    private record Sample(ChildKey row, long epoch, long version, int content, boolean written, long interval,
+            long time) {
     }
 
-    RollbackDetector(ConditionalEntityStore entities, TransactionalStore database) {
+    RollbackDetector(ConditionalEntityStore entities, TransactionalStore database, InstantSource clock) {
         this.entities = entities;
         this.database = database;
+        this.clock = clock;
     }
 
     private static int hash(@Nullable StoredState state) {
@@ -89,7 +101,7 @@ public final class RollbackDetector {
 
     void confirmed(ChildKey row, StoredState state, boolean written) {
         Sample sample = new Sample(row, state.epoch(), state.version(), hash(state), written,
-                Time.nanos() / SAMPLE_INTERVAL);
+                Time.nanos() / SAMPLE_INTERVAL, this.clock.millis());
         synchronized (this) {
             Deque<Sample> samples = written ? this.writes : this.loads;
             if (samples.size() >= MAX_SAMPLES
@@ -164,6 +176,14 @@ public final class RollbackDetector {
             .stream()
             .anyMatch((removal) -> removal.arguments() >= sample.epoch())) {
             return Finding.INTACT;
+        }
+        // A database that has lost the sample has also lost the erasures that followed
+        // it.
+        if (this.database.findKeys(List.of(ERASURE))
+            .values()
+            .stream()
+            .anyMatch((last) -> last.receivedAt() >= sample.time())) {
+            return Finding.OUTDATED;
         }
         // The removal of an empty row is no loss, unlike the stop of its child.
         boolean cleanup = sample.version() == DELETED && sample.epoch() != Long.MAX_VALUE;

@@ -98,7 +98,7 @@ public final class StateRows {
         this.database = database;
         this.clock = clock;
         this.rollbacks = (database != null && entities instanceof ConditionalEntityStore store)
-                ? new RollbackDetector(store, database) : null;
+                ? new RollbackDetector(store, database, clock) : null;
         this.queue = StateQueue.blocking(this::batchDelay,
                 (batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
         this.longWrites = StateQueue.blocking(this::batchDelay,

@@ -21,6 +21,7 @@ import io.processhub.ChildSpec;
 import io.processhub.HubMessage;
 import io.processhub.Member;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.erasure.FinalSearch;
 import io.processhub.internal.transaction.Accounts;
 import io.processhub.support.H2Databases;
 import io.processhub.support.LongRun;
@@ -389,11 +390,40 @@ class StoredDataEndpointClusterTest {
     void erasureRemovesOnlyTheSelectedEntity(String type) throws Accounts.Refused {
         passivated(type, "erased");
         passivated(type, "erased-not");
-        assertThat(post("erase", Map.of("type", type, "id", "erased")).body().path("entities").asInt()).isOne();
-        assertThat(post("erase", Map.of("type", type, "prefix", "ERASED")).body().path("entities").asInt(-1)).isZero();
+        try (FinalSearch _ = FinalSearch.withoutWait()) {
+            assertThat(post("erase", Map.of("type", type, "id", "erased")).body().path("entities").asInt()).isOne();
+            assertThat(post("erase", Map.of("type", type, "prefix", "ERASED")).body().path("entities").asInt(-1))
+                .isZero();
+        }
         assertThat(account(type, "erased").amounts()).isEmpty();
         assertThat(account(type, "erased-not").amounts()).hasSize(1);
-        assertThat(audited("ERASE", "erased")).isNotEmpty();
+        assertThat(audited("ERASE", "erased").getLast()).containsEntry("entities", 1L).containsEntry("dryRun", false);
+    }
+
+    @Test
+    void dryRunCountsAndNeverErases() throws Accounts.Refused {
+        passivated("durable", "previewed-1");
+        passivated("durable", "previewed-2");
+        account("durable", "previewed-2").amounts();
+        this.showing.hub()
+            .send(HubMessage.toChild(Accounts.Account.class, "@entity/durable/previewed-1", Accounts.Account::amounts)
+                .named("kept")
+                .after(Duration.ofDays(1)));
+        String request = "{\"type\":\"durable\",\"prefix\":\"previewed-\"%s}";
+
+        for (String field : List.of("'dryRun':'ture'", "'dryRun':''", "'dryRun':null", "'dryRun':1", "'dryrun':true",
+                "'dry-run':true")) {
+            assertThat(this.showing.post(HUB + "/erase", request.formatted("," + field.replace('\'', '"'))).status())
+                .as(field)
+                .isEqualTo(400);
+        }
+        assertThat(this.showing.post(HUB + "/erase?dryRun", request.formatted("")).status()).isEqualTo(400);
+        for (Response response : List.of(this.showing.post(HUB + "/erase", request.formatted(",\"dryRun\":true")),
+                this.showing.post(HUB + "/erase?dryRun=true", request.formatted("")))) {
+            assertThat(response.text()).contains("\"entities\":2", "\"messages\":1", "\"dryRun\":true");
+        }
+        assertThat(account("durable", "previewed-1").amounts()).hasSize(1);
+        this.showing.hub().cancelMessage("@entity/durable/previewed-1", "kept");
     }
 
     @ParameterizedTest

@@ -15,6 +15,7 @@ import io.processhub.durability.DurableTables;
 import io.processhub.internal.entity.Purses.FirstRelease;
 import io.processhub.internal.entity.Purses.MoneyApi;
 import io.processhub.internal.entity.Purses.SecondRelease;
+import io.processhub.internal.erasure.FinalSearch;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.message.PauseSet;
 import io.processhub.internal.store.MessageChange;
@@ -220,7 +221,7 @@ class RenamedTypeClusterTest {
     }
 
     private static void verifyErasure(ProcessHubTemplate hub, JdbcTemplate jdbc) {
-        TestApplications.get(hub.erase(ErasureSelector.ofPrefix("purse", "erased/")));
+        FinalSearch.erase(hub, ErasureSelector.ofPrefix("purse", "erased/"));
         assertThat(rows(jdbc)).noneMatch((key) -> key.contains("erased/"));
         assertThat(jdbc.queryForList("select concat(receiver, args, context) from PROCESSHUB_MESSAGE", String.class))
             .noneMatch((text) -> text.contains("erased/"));

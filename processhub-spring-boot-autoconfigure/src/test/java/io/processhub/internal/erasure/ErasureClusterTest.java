@@ -16,6 +16,8 @@ import io.processhub.HubMessage;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StateLostEvent;
+import io.processhub.examples.erasure.Offboarding;
+import io.processhub.examples.erasure.OffboardingEntity;
 import io.processhub.internal.erasure.Chats.Chat;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.store.MessageChange;
@@ -27,19 +29,20 @@ import io.processhub.support.H2Databases;
 import io.processhub.support.SmallSizes;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
+import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.test.util.ReflectionTestUtils;
 
 import static io.processhub.internal.erasure.Chats.MARKER;
 import static io.processhub.internal.erasure.Chats.TENANT;
 import static io.processhub.internal.erasure.Chats.chat;
 import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Erases a tenant that has data in every place where the hub stores any. */
@@ -50,16 +53,19 @@ class ErasureClusterTest {
 
     private static final Duration LATER = Duration.ofDays(1);
 
+    private static final String DATABASE_QUORUM = "processhub.partition-tolerance.strategy=database";
+
     private static final String KEY_OWNERS = "select child_key from PROCESSHUB_ENTITY where child_key like '@keys/%'";
 
     @ParameterizedTest
     @ValueSource(strings = { "postgres", "mysql" })
     void erasedTenantLeavesNoTraceAndOthersLoseNothing(String vendor) {
-        try (SmallSizes _ = SmallSizes
-            .inJvm(Map.of("EntityEraser.PAGE", 2, "MessageSearch.PAGE", 10, "MessageSearch.WINDOW", 500));
+        try (SmallSizes _ = SmallSizes.inJvm(Map.of("EntityEraser.PAGE", 2, "MessageSearch.PAGE", 10,
+                "MessageSearch.WINDOW", 500, "KeyTable.PURGE_SIZE", 1));
                 TestDatabase database = vendor.equals("mysql") ? TestDatabase.mySql() : TestDatabase.postgres();
                 AccountCluster cluster = new AccountCluster(database.url(), List.of(Chats.class),
-                        "processhub.messages.max-attempts=1")) {
+                        "processhub.messages.max-attempts=1");
+                FinalSearch _ = FinalSearch.withoutWait()) {
             ProcessHubTemplate hub = cluster.hub();
             JdbcTemplate jdbc = cluster.jdbc();
             Queue<StateLostEvent> losses = cluster.recordLosses();
@@ -72,6 +78,10 @@ class ErasureClusterTest {
             closeChat(hub, jdbc, "closed", "kept");
             storeManyEndedMessages(cluster);
             Chats.created.clear();
+            LocalHub local = cluster.bean(LocalHub.class);
+            assertThat(get(local.previewErasure(ErasureSelector.ofGroup(TENANT))))
+                .isEqualTo(new ErasureResult(0, 2, 2));
+            assertThat(get(local.previewErasure(ErasureSelector.ofPrefix(TENANT))).entities()).isEqualTo(9);
 
             CompletableFuture<ErasureResult> group = hub.erase(ErasureSelector.ofGroup(TENANT));
             ErasureResult entities = eraseWhileTheProviderAnswers(hub, jdbc);
@@ -81,6 +91,8 @@ class ErasureClusterTest {
             assertThat(entities.messages()).isGreaterThanOrEqualTo(29);
             assertThat(entities.pauses()).isOne();
             assertThat(Chats.traces(jdbc)).isEmpty();
+            assertThat(jdbc.queryForList("select id from PROCESSHUB_KEY", String.class)).as("records of removals")
+                .noneMatch((id) -> id.endsWith("0".repeat(32)));
             assertThat(Chats.created).as("activated").noneMatch((id) -> id.contains("idle"));
             assertThat(hub.children()).noneMatch((row) -> row.key().value().contains(TENANT));
             assertThat(hub.entities(Chats.Draft.class, Chats.Text.class).list("", null, 10).entities()).isEmpty();
@@ -133,24 +145,60 @@ class ErasureClusterTest {
 
             hub.send(write("later", "new").inGroup(TENANT));
             await().until(() -> hub.entities(Chat.class, Chats.Text.class).find("later").isPresent());
-            assertThat(get(caller.erase(ErasureSelector.ofEntity("chat", "later"))).entities()).isOne();
-
+            ErasureSelector later = ErasureSelector.ofEntity("chat", "later");
+            assertThat(get(members.context(caller).getBean(LocalHub.class).previewErasure(later)).entities()).isOne();
+            assertThat(FinalSearch.erase(caller, later).entities()).isOne();
         }
     }
 
+    @Tag("long")
     @Test
-    void crashCountsAsALostWorkerButAStartDoesNot() {
-        try (AccountCluster cluster = new AccountCluster(H2Databases.url())) {
-            Object run = ReflectionTestUtils.getField(cluster.bean(LocalHub.class), "run");
-            Object erasures = ReflectionTestUtils.getField(run, "erasures");
-            ErasureRequests requests = (ErasureRequests) ReflectionTestUtils.getField(erasures, "requests");
-            ErasureRequests.Exchange workers = requests.new Exchange(ErasureSelector.ofPrefix(TENANT));
-            await().until(() -> cluster.hub().members().size() == 2);
-            assertThat(workers.hasLostWorkerWithin(LATER)).isFalse();
+    void erasureWithoutAQuorumStrategyFailsUntilAPartitionHasHealed() {
+        try (ClusterTestKit kit = TestApplications.kit(Chats.class)
+            .properties("spring.datasource.url=" + H2Databases.url())
+            .start(2)) {
+            ErasureSelector tenant = ErasureSelector.ofPrefix(TENANT);
+            kit.split(kit.members().getLast());
+            await().until(() -> kit.hub().members().size() == 1);
+            assertThatThrownBy(() -> get(kit.hub().erase(tenant)))
+                .hasStackTraceContaining("the hub has no quorum strategy");
 
+            kit.heal();
+            await().until(() -> kit.members().stream().allMatch((member) -> member.hub().members().size() == 2));
+            get(kit.hub().erase(tenant));
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void erasureOnH2FailsWhileAMemberIsMissing() {
+        try (AccountCluster cluster = new AccountCluster(H2Databases.url(), List.of(Chats.class), DATABASE_QUORUM)) {
             cluster.kit().kill(cluster.kit().members().getLast());
-            await().until(() -> cluster.hub().members().size() == 1);
-            assertThat(workers.hasLostWorkerWithin(LATER)).isTrue();
+            await().until(() -> cluster.hub().members().size() == 1 && cluster.hub().quorum().held());
+            assertThatThrownBy(() -> get(cluster.hub().erase(ErasureSelector.ofPrefix(TENANT))))
+                .hasStackTraceContaining("does not end its transactions");
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void erasureFromAMessageSurvivesACrash() {
+        try (TestDatabase database = TestDatabase.postgres();
+                AccountCluster cluster = new AccountCluster(database.url(),
+                        List.of(Chats.class, OffboardingEntity.class), DATABASE_QUORUM,
+                        "processhub.messages.receivers.offboarding.timeout=1h")) {
+            ProcessHubTemplate hub = cluster.hub();
+            chat(hub, "acme/1").write(MARKER);
+            hub.send(write("other", MARKER).inGroup("acme").after(LATER));
+            CompletableFuture<Duration> waiting = new CompletableFuture<>();
+            try (FinalSearch _ = new FinalSearch(waiting::complete)) {
+                hub.send(Offboarding.class, "tenants", (offboarding) -> offboarding.erase("acme"));
+                get(waiting);
+            }
+            cluster.kit().kill(cluster.kit().awaitActive(Offboarding.class, "tenants"));
+
+            cluster.advanceUntil(() -> database.jdbc().queryForList("select id from PROCESSHUB_MESSAGE").isEmpty());
+            assertThat(Chats.traces(database.jdbc())).isEmpty();
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -17,6 +18,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
+import io.processhub.ErasureResult;
 import io.processhub.ErasureSelector;
 import io.processhub.Member;
 import io.processhub.MemberId;
@@ -39,7 +41,6 @@ import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.ErasureStore.Section;
-import io.processhub.internal.store.ErasureStore.Snapshot;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.StateRows;
@@ -48,6 +49,7 @@ import io.processhub.internal.store.StoredGroup;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.WriteMonitor;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.support.MemoryStateStore;
@@ -59,6 +61,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -128,30 +131,21 @@ class ErasureSimulationTest {
         ErasureSelector selector = ErasureSelector.ofPrefix("erased");
         run.duringSearch = () -> run.send("@entity/chat/erased", "other");
 
-        Erasure erasure = new Erasure(selector, run.host, NO_ENTITIES, run.store);
-        try (ErasureRequests.Exchange exchange = run.requests.new Exchange(selector)) {
-            assertThat(erasure.runPass(exchange, Duration.ZERO).isClean() && !run.rows.isEmpty()).isFalse();
-            erasure.runPass(exchange, Duration.ZERO);
-            assertThat(erasure.runPass(exchange, Duration.ZERO).isClean()).isTrue();
-        }
+        run.eraseEntities(selector);
 
         assertThat(run.rows).isEmpty();
     }
 
     @Test
-    void entityThatExistsOnlyDuringTheLastSnapshotLeavesNoMessage() {
+    void entityThatExistsOnlyDuringASnapshotLeavesNoMessage() {
         Run run = new Run(Seeds.one());
-        Erasure erasure = new Erasure(ERASED_CHAT, run.host, NO_ENTITIES, run.store);
-        try (ErasureRequests.Exchange exchange = run.requests.new Exchange(ERASED_CHAT)) {
-            erasure.runPass(exchange, Duration.ZERO);
-            // A worker without a hold activates the entity, and does not report it.
-            run.entities.add(CHAT);
-            run.duringSearch = () -> {
-                run.send(CHAT.value(), "other");
-                run.entities.clear();
-            };
-            assertThat(completes(erasure, exchange)).isTrue();
-        }
+        // A worker without a hold activates the entity, and does not report it.
+        run.entities.add(CHAT);
+        run.duringSearch = () -> {
+            run.send(CHAT.value(), "other");
+            run.entities.clear();
+        };
+        run.eraseEntities(ERASED_CHAT);
 
         assertThat(run.rows).isEmpty();
     }
@@ -177,20 +171,23 @@ class ErasureSimulationTest {
     void erasureOutlastsTheOpenTransactionOfAFrozenStatelessEntity() {
         Run run = new Run(Seeds.one());
         run.maxSteps = 0;
-        run.commitTimeout = Duration.ofDays(1);
+        run.commitTimeout = Duration.ofMinutes(1);
         Run.Worker worker = run.join();
-        Erasure erasure = new Erasure(ERASED_CHAT, run.host, NO_ENTITIES, run.store);
-        try (ErasureRequests.Exchange exchange = run.requests.new Exchange(ERASED_CHAT)) {
+        CompletableFuture<Duration> waiting = new CompletableFuture<>();
+        CompletableFuture<ErasureResult> erasure = new CompletableFuture<>();
+        try (FinalSearch _ = new FinalSearch(waiting::complete)) {
             worker.beforeCommit = () -> {
                 run.evict(worker);
-                assertThat(completes(erasure, exchange)).isFalse();
+                erasure.completeAsync(() -> run.eraseEntities(ERASED_CHAT), Thread::startVirtualThread);
+                assertThat(get(waiting)).isEqualTo(run.commitTimeout);
             };
             worker.sendWithoutState();
-            assertThat(run.rows).hasSize(1);
-            run.commitTimeout = Duration.ZERO;
-            assertThat(completes(erasure, exchange)).isTrue();
         }
+        assertThat(erasure).isNotDone();
+        run.commitTimeout = Duration.ZERO;
+        Time.advance(get(waiting));
 
+        assertThat(get(erasure).messages()).isOne();
         assertThat(run.rows).isEmpty();
     }
 
@@ -217,7 +214,7 @@ class ErasureSimulationTest {
 
         MessageRow listed() {
             return new MessageRow(this.section, 0, 0, this.message.slot(), this.message.id(), this.message.sender(),
-                    this.message.call().receiver(), null, this.message.context());
+                    this.message.call().receiver(), null, this.message.context(), "work()", 0);
         }
 
     }
@@ -246,18 +243,21 @@ class ErasureSimulationTest {
             case "findActive" -> Set.of();
             case "texts" -> SharedTexts.local();
             case "node" -> "eraser";
-            case "supportsErasure", "announceWithdrawals" -> true;
+            case "messages" -> SteppedTurn.ignoringIncidents();
+            case "announceWithdrawals" -> true;
             default -> throw new AssertionError(method);
         });
 
         @SuppressWarnings("unchecked")
         private final ErasureStore store = simulate(ErasureStore.class, (_, method, args) -> switch (method.getName()) {
             case "searchMessages" -> search((Consumer<List<MessageRow>>) args[1]);
-            case "findInSnapshot" -> findInSnapshot((List<String>) args[1], (Predicate<MessageRow>) args[2]);
+            case "findInSnapshot" -> findInSnapshot((Predicate<MessageRow>) args[1]);
             case "findTypes" -> Set.of();
             case "withdraw" -> change((List<MessageRow>) args[0], this::withdraw);
             case "deleteMessages" -> change((List<MessageRow>) args[0], this::delete);
             case "findEntity" -> this.entities.stream().map((key) -> new ErasureStore.EntityRow(key, 1)).toList();
+            case "now" -> 0L;
+            case "enforcesCommitTimeout", "deleteHashes" -> true;
             case "commitTimeout" -> this.commitTimeout;
             case "removeCompensations", "deleteEntities", "deleteKeys" -> List.of();
             default -> throw new AssertionError(method);
@@ -299,6 +299,10 @@ class ErasureSimulationTest {
             finally {
                 this.workers.forEach(Worker::endTurn);
             }
+        }
+
+        ErasureResult eraseEntities(ErasureSelector selector) {
+            return new Erasure(selector, this.host, NO_ENTITIES, this.store).run(this.requests);
         }
 
         private void attempt(int passes) {
@@ -353,11 +357,6 @@ class ErasureSimulationTest {
 
         /** The worker receives no more requests, but can still reach the table. */
         void evict(Worker worker) {
-            this.requests.nodesChanged(this.host.workers()
-                .stream()
-                .map(Member::node)
-                .filter(Predicate.not(worker.member.node()::equals))
-                .toList());
             worker.evicted = true;
             worker.loseHold();
         }
@@ -384,7 +383,7 @@ class ErasureSimulationTest {
             if (worker.held) {
                 this.requests.receive(new ErasureMessage.ErasureResponse(request.request(),
                         SteppedTurn.hold(worker.holds, request.erasure(), new ErasureScope(request.selector())), null,
-                        null));
+                        null, false));
             }
             else {
                 worker.holds.release(request.erasure());
@@ -407,14 +406,11 @@ class ErasureSimulationTest {
         }
 
         /** A page holds two rows. */
-        private @Nullable Snapshot findInSnapshot(List<String> prefixes, Predicate<MessageRow> selected) {
+        private @Nullable List<MessageRow> findInSnapshot(Predicate<MessageRow> selected) {
             advance();
             List<MessageRow> found = this.rows.values().stream().map(Row::listed).filter(selected).toList();
-            List<ChildKey> stored = this.entities.stream()
-                .filter((key) -> prefixes.stream().anyMatch(key.value()::startsWith))
-                .toList();
             afterRead();
-            return (found.size() <= 2) ? new Snapshot(found, stored) : null;
+            return (found.size() <= 2) ? found : null;
         }
 
         private void afterRead() {

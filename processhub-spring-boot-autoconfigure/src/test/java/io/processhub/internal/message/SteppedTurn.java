@@ -39,4 +39,10 @@ public final class SteppedTurn {
         this.ended.join();
     }
 
+    /** Return what gives up the messages without a compensation. */
+    public static ErasedMessages ignoringIncidents() {
+        return new ErasedMessages(null, null, null, new MessageIncidents((_) -> {
+        }));
+    }
+
 }

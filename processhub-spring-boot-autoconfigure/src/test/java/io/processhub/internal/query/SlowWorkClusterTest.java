@@ -42,6 +42,7 @@ import io.processhub.internal.actuate.ProgressView;
 import io.processhub.internal.actuate.Query;
 import io.processhub.internal.actuate.SanitizedValues;
 import io.processhub.internal.erasure.ErasureScope;
+import io.processhub.internal.erasure.FinalSearch;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.message.AttemptNote;
@@ -394,8 +395,10 @@ class SlowWorkClusterTest {
 
         CompletableFuture<?> erasure = this.caller.erase(ErasureSelector.ofEntity("task", "author"));
         await().until(erased::isCanceled);
-        result("undo-author").completeExceptionally(new IllegalStateException("expected"));
-        TestApplications.get(erasure);
+        try (FinalSearch _ = FinalSearch.withoutWait()) {
+            result("undo-author").completeExceptionally(new IllegalStateException("expected"));
+            TestApplications.get(erasure);
+        }
 
         assertThat(statusesOf("undo-author")).isEmpty();
         assertThat(spared.isCanceled()).isFalse();

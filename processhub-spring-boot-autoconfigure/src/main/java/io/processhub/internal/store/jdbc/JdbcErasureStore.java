@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -46,6 +47,8 @@ final class JdbcErasureStore implements ErasureStore {
 
     private final String messages;
 
+    private final MessageCleanup cleanup;
+
     private final InstantSource clock;
 
     private final Duration timeout;
@@ -56,27 +59,55 @@ final class JdbcErasureStore implements ErasureStore {
 
     private volatile long nextPurge = Long.MIN_VALUE;
 
-    JdbcErasureStore(SqlExecutor executor, EntityTable entities, KeyTable keys, String messages, InstantSource clock,
-            Duration timeout) {
+    JdbcErasureStore(SqlExecutor executor, EntityTable entities, KeyTable keys, String messages, MessageCleanup cleanup,
+            InstantSource clock, Duration timeout) {
         this.executor = executor;
         this.entities = entities;
         this.keys = keys;
         this.messages = messages;
+        this.cleanup = cleanup;
         this.clock = clock;
         this.timeout = timeout;
         this.search = new MessageSearch(executor, messages, entities);
     }
 
     @Override
-    public @Nullable Snapshot findInSnapshot(ErasureSelector selector, List<String> prefixes,
-            Predicate<MessageRow> selected) {
-        return this.search.findInSnapshot(selector, prefixes, selected);
+    public @Nullable List<MessageRow> findInSnapshot(ErasureSelector selector, Predicate<MessageRow> selected) {
+        return this.search.findInSnapshot(selector, selected);
     }
 
     @Override
     public Duration commitTimeout() {
         // A database may round its idle timeout up to seconds.
         return SqlSession.idleTimeBeforeCommit(this.timeout).plusSeconds(1);
+    }
+
+    @Override
+    public boolean enforcesCommitTimeout() {
+        return this.executor.execute((session) -> session.dialect().endsIdleTransactions());
+    }
+
+    @Override
+    public long now() {
+        return this.clock.millis();
+    }
+
+    @Override
+    public void deleteHashes(@Nullable ChildKey entity, long upTo) {
+        this.executor.execute((session) -> {
+            this.keys.put(session,
+                    Map.of(RollbackDetector.ERASURE, new StateEnvelope.Receipt(0, now(), null, null, 0)));
+            return entity != null && this.keys.deleteRemoval(session, entity);
+        });
+        Optional<String> next = (entity == null) ? Optional.of("") : Optional.empty();
+        while (next.isPresent()) {
+            String after = next.get();
+            next = this.executor.execute((session) -> this.keys.deleteRemovals(session, after, upTo));
+        }
+        boolean more = true;
+        while (more) {
+            more = this.executor.execute((session) -> this.cleanup.purgeHashes(session, upTo));
+        }
     }
 
     @Override

@@ -106,7 +106,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         this.states = new JdbcEntityStore(database, this.entities, settings.timeout());
         this.tables = List.of(this.entities.name(), this.keys.table(), tables.prefix() + "MESSAGE");
         this.erasure = new JdbcErasureStore(SqlExecutor.forBackground(database, settings.timeout()), this.entities,
-                this.keys, tables.prefix() + "MESSAGE", settings.clock(), settings.timeout());
+                this.keys, tables.prefix() + "MESSAGE", this.messages.cleanup(), settings.clock(), settings.timeout());
         this.settings = settings;
         this.matcher = new DatabaseMatcher(database, this.executor, settings.timeout());
     }

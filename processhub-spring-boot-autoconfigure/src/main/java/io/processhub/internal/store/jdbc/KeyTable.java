@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -160,6 +161,31 @@ record KeyTable(String table, String hubId, Duration retention) {
             session.update(session.dialect().deleteFrom(this.table).add(" where ").in("id", ids));
         }
         return ids.size() == PURGE_SIZE.get();
+    }
+
+    boolean deleteRemoval(SqlSession session, ChildKey row) throws SQLException {
+        return session.update(session.dialect()
+            .deleteFrom(this.table)
+            .add(" where id = ?", id(new KeyId(row, RollbackDetector.REMOVAL)))) > 0;
+    }
+
+    /**
+     * Delete the records of removals up to a time among the next rows, and return the ID
+     * after which to continue. Filtering here keeps the database on the primary key.
+     */
+    Optional<String> deleteRemovals(SqlSession session, String after, long upTo) throws SQLException {
+        int size = 10 * PURGE_SIZE.get();
+        String suffix = TextDigest.hex(RollbackDetector.REMOVAL);
+        List<String> ids = session
+            .query(new Sql("select id from " + this.table + " where id > ? order by id" + session.dialect().limit(size),
+                    after), (row) -> row.getString(1));
+        for (List<String> part : session.split(ids.stream().filter((id) -> id.endsWith(suffix)).toList(), (_) -> 0)) {
+            session.update(session.dialect()
+                .deleteFrom(this.table)
+                .add(" where concat(hub_id, '') = ? and received_at + 0 <= ? and ", this.hubId, upTo)
+                .in("id", part));
+        }
+        return (ids.size() == size) ? Optional.of(ids.getLast()) : Optional.empty();
     }
 
     /**

@@ -98,19 +98,32 @@ final class MessageCleanup {
         // Behind a long snapshot, each purge would visit all names that it has deleted.
         boolean waits = this.table.longSnapshot() != null
                 && Time.nanos() - this.namesPurgedAt < MAX_PURGE_DELAY.toNanos();
-        int names = waits ? 0
-                : purge(session,
-                        new Sql("queue = ? and (select id from " + this.table.name()
-                                + " running where running.slot = concat(m.slot, '" + StoredMessage.RUNNING
-                                + "')) is null and (sender <> '' or (select id from " + this.table.name()
-                                + " dead where dead.slot = m.id) is null)", this.table.startedQueue()));
+        return (!waits && purgePositions(session)) || compensated == PURGE_SIZE.get() || discarded == PURGE_SIZE.get()
+                || paused == PURGE_SIZE.get();
+    }
+
+    /**
+     * Delete some rows that have only a hash of their receiver, and return whether more
+     * may remain.
+     */
+    boolean purgeHashes(SqlSession session, long upTo) throws SQLException {
+        Sql interrupts = new Sql("queue = ? and ready_at <= ? and status = ?", this.table.discardedQueue(), upTo,
+                WithdrawalRows.INTERRUPT);
+        return purge(session, interrupts) == PURGE_SIZE.get() || purgePositions(session);
+    }
+
+    private boolean purgePositions(SqlSession session) throws SQLException {
+        int names = purge(session,
+                new Sql("queue = ? and (select id from " + this.table.name()
+                        + " running where running.slot = concat(m.slot, '" + StoredMessage.RUNNING
+                        + "')) is null and (sender <> '' or (select id from " + this.table.name()
+                        + " dead where dead.slot = m.id) is null)", this.table.startedQueue()));
         Sql obsolete = this.table.queries(session).obsoleteMarkers(this.table.queue(Status.PENDING));
-        int markers = (waits || obsolete == null) ? 0 : purge(session, obsolete);
-        if (!waits && names < PURGE_SIZE.get() && markers < PURGE_SIZE.get()) {
+        int markers = (obsolete == null) ? 0 : purge(session, obsolete);
+        if (names < PURGE_SIZE.get() && markers < PURGE_SIZE.get()) {
             this.namesPurgedAt = Time.nanos();
         }
-        return compensated == PURGE_SIZE.get() || discarded == PURGE_SIZE.get() || paused == PURGE_SIZE.get()
-                || names == PURGE_SIZE.get() || markers == PURGE_SIZE.get();
+        return names == PURGE_SIZE.get() || markers == PURGE_SIZE.get();
     }
 
     private int purge(SqlSession session, Sql condition) throws SQLException {

@@ -13,14 +13,12 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 
-import io.processhub.ChildKey;
 import io.processhub.ErasureSelector;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.ErasureStore.Section;
-import io.processhub.internal.store.ErasureStore.Snapshot;
 import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.StoredOrigin;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
@@ -61,8 +59,6 @@ final class MessageSearch {
 
     private final String table;
 
-    private final EntityTable entities;
-
     private final List<String> queues;
 
     private final SharedRequests<Search, Boolean> scans = new SharedRequests<>(this::scan);
@@ -79,7 +75,6 @@ final class MessageSearch {
         this.executor = executor;
         this.snapshots = executor.forLongWork();
         this.table = table;
-        this.entities = entities;
         this.queues = SECTIONS.stream().map((section) -> TextDigest.hex(entities.hubId(), section.name())).toList();
     }
 
@@ -95,8 +90,8 @@ final class MessageSearch {
         }
     }
 
-    @Nullable Snapshot findInSnapshot(ErasureSelector selector, List<String> prefixes, Predicate<MessageRow> selected) {
-        Lookup lookup = new Lookup(selector, prefixes, selected);
+    @Nullable List<MessageRow> findInSnapshot(ErasureSelector selector, Predicate<MessageRow> selected) {
+        Lookup lookup = new Lookup(selector, selected);
         this.lookups.add(lookup);
         synchronized (this.snapshotLock) {
             if (this.lookups.contains(lookup)) {
@@ -117,8 +112,7 @@ final class MessageSearch {
     /** Return whether no scan has to follow. */
     private boolean lookUp(List<Lookup> batch, int size) {
         Sql filter = filterOf(batch.stream().map((lookup) -> lookup.selector).toList());
-        List<MessageRow> all = this.executor.execute((session) -> readAtOnce(session, batch, filter, size))
-            .orElse(null);
+        List<MessageRow> all = this.executor.execute((session) -> readAtOnce(session, filter, size)).orElse(null);
         if (all != null) {
             batch.forEach((lookup) -> lookup.add(all));
         }
@@ -131,7 +125,7 @@ final class MessageSearch {
     private boolean readSnapshot(SqlSession session, List<Lookup> batch, Sql filter, int size) throws SQLException {
         // The executor repeats this method after a conflict.
         batch.forEach(Lookup::clear);
-        beginSnapshot(session, batch);
+        session.beginSnapshot();
         for (Section section : SECTIONS) {
             Position next = Position.START;
             while (!next.equals(Position.END) && batch.stream().anyMatch(Lookup::isOpen)) {
@@ -142,25 +136,6 @@ final class MessageSearch {
             }
         }
         return true;
-    }
-
-    /** Begin a snapshot, and read the first entity with each prefix in it. */
-    private void beginSnapshot(SqlSession session, List<Lookup> batch) throws SQLException {
-        session.beginSnapshot();
-        Dialect dialect = session.dialect();
-        List<String> prefixes = batch.stream().flatMap((lookup) -> lookup.prefixes.stream()).toList();
-        List<ChildKey> found = new ArrayList<>();
-        for (List<String> part : session.split(prefixes, (_) -> 0)) {
-            Sql sql = new Sql(dialect.byIndex());
-            for (int i = 0; i < part.size(); i++) {
-                sql.add((i > 0) ? " union all " : "")
-                    .add("select child_key from (select child_key from " + dialect.byPrimaryKey(this.entities.name()))
-                    .add(this.entities.wherePrefix(dialect, part.get(i), null, 1))
-                    .add(") e" + i);
-            }
-            found.addAll(session.query(sql, (row) -> ChildKey.of(row.getString(1))));
-        }
-        batch.forEach((lookup) -> lookup.entities = found);
     }
 
     private boolean scan(List<Search> searches) {
@@ -190,15 +165,14 @@ final class MessageSearch {
     }
 
     /** Return all matches if the hub has few messages, which saves most round trips. */
-    private Optional<List<MessageRow>> readAtOnce(SqlSession session, List<Lookup> batch, Sql filter, int size)
-            throws SQLException {
+    private Optional<List<MessageRow>> readAtOnce(SqlSession session, Sql filter, int size) throws SQLException {
         Dialect dialect = session.dialect();
         Sql from = new Sql(" from " + this.table + " where ").in("queue", this.queues);
         if (session.exists(
                 new Sql(dialect.byIndex() + "select 1").add(from).add(" order by queue" + dialect.rowAfter(size)))) {
             return Optional.empty();
         }
-        beginSnapshot(session, batch);
+        session.beginSnapshot();
         return Optional.of(read(session, from.add(filter))).filter((rows) -> rows.size() < PAGE.get());
     }
 
@@ -236,13 +210,13 @@ final class MessageSearch {
 
     private List<MessageRow> read(SqlSession session, Sql from) throws SQLException {
         Sql sql = new Sql(session.dialect().byIndex() + "select queue, ready_at, seq, slot, id, sender, receiver,"
-                + " compensation, case when status = 'PAUSE' then args else context end")
+                + " compensation, case when status = 'PAUSE' then args else context end, method, attempts")
             .add(from)
             .add(" order by queue, ready_at, seq" + session.dialect().limit(PAGE.get()));
         return session.query(sql,
                 (row) -> new MessageRow(SECTIONS.get(this.queues.indexOf(row.getString(1))), row.getLong(2),
                         row.getLong(3), row.getString(4), row.getString(5), row.getString(6), row.getString(7),
-                        row.getString(8), row.getString(9)));
+                        row.getString(8), row.getString(9), row.getString(10), row.getInt(11)));
     }
 
     private static void deliver(List<MessageRow> page, List<Search> searches) {
@@ -253,13 +227,18 @@ final class MessageSearch {
         }
     }
 
-    /** Return a condition that holds for every row that concerns one of the selectors. */
+    /**
+     * Return a condition that holds for every row that concerns one of the selectors, and
+     * for the compensations whose original sender is unknown.
+     */
     private static Sql filterOf(List<ErasureSelector> selectors) {
         List<String> inJson = selectors.stream().map((selector) -> unescapedPartOf(textOf(selector))).toList();
         Sql sql = new Sql(" and (status = 'PAUSE' and (").each(inJson, "position(? in args) > 0", " or ", List::of)
             .add(") or compensation is not null and (")
             .each(inJson, "position(? in compensation) > 0", " or ", List::of)
-            .add(") or position(? in context) > 0 and (", StoredOrigin.ENTRY)
+            .add(") or position(? in context) > 0 and position(? in context) = 0", StoredOrigin.FAILURE,
+                    StoredOrigin.ENTRY)
+            .add(" or position(? in context) > 0 and (", StoredOrigin.ENTRY)
             .each(inJson, "position(? in context) > 0", " or ", List::of)
             .add(")");
         List<String> entities = new ArrayList<>();
@@ -311,13 +290,9 @@ final class MessageSearch {
 
         private final ErasureSelector selector;
 
-        private final List<String> prefixes;
-
         private final Predicate<MessageRow> selected;
 
         private final List<MessageRow> rows = new ArrayList<>();
-
-        private List<ChildKey> entities = List.of();
 
         /** Excludes pauses, because all of them remain until the last search. */
         private int messages;
@@ -326,9 +301,8 @@ final class MessageSearch {
 
         private volatile @Nullable RuntimeException failure;
 
-        Lookup(ErasureSelector selector, List<String> prefixes, Predicate<MessageRow> selected) {
+        Lookup(ErasureSelector selector, Predicate<MessageRow> selected) {
             this.selector = selector;
-            this.prefixes = prefixes;
             this.selected = selected;
         }
 
@@ -359,11 +333,11 @@ final class MessageSearch {
             this.complete = isOpen();
         }
 
-        @Nullable Snapshot result() {
+        @Nullable List<MessageRow> result() {
             if (this.failure != null) {
                 throw this.failure;
             }
-            return this.complete ? new Snapshot(this.rows, this.entities) : null;
+            return this.complete ? this.rows : null;
         }
 
     }

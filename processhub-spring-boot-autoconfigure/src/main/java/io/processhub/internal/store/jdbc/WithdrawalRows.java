@@ -23,7 +23,7 @@ import io.processhub.internal.store.jdbc.session.SqlExecutor;
 /** Discards messages, requests interrupts, and finds the attempts that they affect. */
 final class WithdrawalRows {
 
-    private static final String INTERRUPT = "INTERRUPT";
+    static final String INTERRUPT = "INTERRUPT";
 
     /** Assigns the status of a row that is discarded. */
     static final String DISCARDED_STATUS = "status = case when status = 'DEAD' then 'STARTED' else status end";

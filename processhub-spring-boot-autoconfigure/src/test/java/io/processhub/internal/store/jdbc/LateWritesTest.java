@@ -12,11 +12,9 @@ import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
-import io.processhub.ChildKey;
 import io.processhub.ErasureSelector;
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.store.ErasureStore.MessageRow;
-import io.processhub.internal.store.ErasureStore.Snapshot;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
@@ -41,10 +39,6 @@ import static org.awaitility.Awaitility.await;
 class LateWritesTest {
 
     private static final ErasureSelector ERASED = ErasureSelector.ofEntity("chat", "erased");
-
-    private static final ChildKey CHAT = ChildKey.of("@entity/chat/erased");
-
-    private static final List<String> PREFIXES = List.of("@entity/absent/erased", CHAT.value());
 
     private JdbcTransactionalStore store;
 
@@ -124,40 +118,28 @@ class LateWritesTest {
                         new HubConnectionPool.Settings(1, TestApplications.LONG, Duration.ofHours(1)))) {
             // The write during the snapshot needs the pool's only connection.
             openStore(pool);
-            snapshotOfFewMessagesIncludesTheFirstEntity();
             snapshotIncludesAMessageThatMovesBehindTheSearch();
         }
-    }
-
-    private void snapshotOfFewMessagesIncludesTheFirstEntity() {
-        for (String key : List.of("@entity/chat/a", CHAT.value(), CHAT.value() + 2)) {
-            this.jdbc.update(
-                    "insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version) values ('hub', ?, 1, 1)", key);
-        }
-        assertThat(this.store.erasure().findInSnapshot(ERASED, PREFIXES, (_) -> true))
-            .isEqualTo(new Snapshot(List.of(), List.of(CHAT)));
     }
 
     private void snapshotIncludesAMessageThatMovesBehindTheSearch() {
         IntStream.range(0, 10).forEach((i) -> send("m" + i, "m" + i));
         StoredMessage moved = send("moved", "moved");
 
-        Snapshot found = this.store.erasure().findInSnapshot(ERASED, PREFIXES, (row) -> {
+        List<MessageRow> found = this.store.erasure().findInSnapshot(ERASED, (row) -> {
             if (row.id().equals("m0")) {
                 // This makes it a provisional dead letter, and those have been read.
                 begin(moved);
-                this.jdbc.update("delete from PROCESSHUB_ENTITY");
             }
             return row.id().equals(moved.id());
         });
 
-        assertThat(found.entities()).containsExactly(CHAT);
-        assertThat(found.messages()).extracting(MessageRow::id).containsExactly(moved.id());
+        assertThat(found).extracting(MessageRow::id).containsExactly(moved.id());
         assertThat(this.store.messages().exists(moved)).isFalse();
 
         Object search = ReflectionTestUtils.getField(this.store.erasure(), "search");
         ReflectionTestUtils.setField(search, "window", 500);
-        assertThat(this.store.erasure().findInSnapshot(ERASED, PREFIXES, (_) -> true)).as("more than a page").isNull();
+        assertThat(this.store.erasure().findInSnapshot(ERASED, (_) -> true)).as("more than a page").isNull();
         assertThat(ReflectionTestUtils.getField(search, "window")).as("window of the following scan").isEqualTo(500);
     }
 

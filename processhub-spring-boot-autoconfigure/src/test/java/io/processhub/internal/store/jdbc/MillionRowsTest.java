@@ -28,7 +28,6 @@ import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.ConditionalEntityStore.Write;
 import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.EntityCatalog;
-import io.processhub.internal.store.ErasureStore.Snapshot;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
@@ -143,10 +142,7 @@ class MillionRowsTest {
         System.out.printf("search for an erasure: %.1f s%n", (System.nanoTime() - begin) / 1e9);
         assertThat(reads.getAsLong() - before).isBetween(1L, 2_500_000L);
         before = reads.getAsLong();
-        Snapshot snapshot = search.findInSnapshot(ErasureSelector.ofPrefix("absent/"),
-                List.of("@entity/", "@entity/absent/"), (_) -> true);
-        assertThat(snapshot.messages()).isEmpty();
-        assertThat(snapshot.entities()).hasSize(1);
+        assertThat(search.findInSnapshot(ErasureSelector.ofPrefix("absent/"), (_) -> true)).isEmpty();
         assertThat(reads.getAsLong() - before).isBetween(1L, 2_500_000L);
     }
 

@@ -363,6 +363,11 @@ public interface Dialect {
         return true;
     }
 
+    /** Return whether the database can end the transaction of a frozen member. */
+    default boolean endsIdleTransactions() {
+        return true;
+    }
+
     /**
      * Return whether deleting a missing row can lock a gap at the default isolation
      * level.

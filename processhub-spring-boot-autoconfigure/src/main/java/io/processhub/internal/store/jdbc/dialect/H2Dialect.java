@@ -12,6 +12,11 @@ import org.springframework.jdbc.datasource.init.DatabasePopulator;
 final class H2Dialect implements Dialect {
 
     @Override
+    public boolean endsIdleTransactions() {
+        return false;
+    }
+
+    @Override
     public String product() {
         return "H2";
     }

@@ -1,0 +1,7 @@
+package io.processhub.examples.erasure;
+
+public interface Offboarding {
+
+    void erase(String tenant);
+
+}
