@@ -33,8 +33,7 @@ class CallOnlyClusterTest {
     private static final String CALL_ONLY = "processhub.cluster.call-only=true";
 
     @AutoClose
-    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url(),
-            "processhub.durability.cluster-settle=100ms");
+    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url());
 
     @Test
     void itCallsSendsAndWatchesWhileWorkersComeAndGo() {
