@@ -20,6 +20,7 @@ import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.message.limit.MessageLimits;
+import io.processhub.internal.protocol.Allowance;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
@@ -118,14 +119,17 @@ class MessageCausesClusterTest {
     void aLongLivedWorkerIsStillKnownAfterManyOthersHaveJoinedAndLeft() {
         MessageLimits limits = this.members.getFirst().context().getBean(LocalHub.class).messages().limits();
         MemberId worker = this.members.get(1).hub().localMember().id();
-        await().until(() -> limits.reportsActivity(worker) && this.hub.members().size() == 2);
+        await().until(() -> this.hub.members().size() == 2);
+        List<LimitMessage.Limit> own = List.copyOf(limits.current().byName().values());
+        limits.introduced(worker, new LimitMessage.Limits(List
+            .of(new LimitMessage.Limit("remote", List.of("remote"), new Allowance(1, 0), new Allowance(0, 0)))));
 
         for (int i = 0; i < 2000; i++) {
             limits.introduced(new MemberId("former-" + i), new LimitMessage.Limits(List.of()));
         }
 
-        assertThat(limits.reportsActivity(worker)).isTrue();
-        assertThat(limits.reportsActivity(new MemberId("former-0"))).isFalse();
+        assertThat(limits.of("remote")).isNotNull();
+        limits.introduced(worker, new LimitMessage.Limits(own));
     }
 
     @Test

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BinaryOperator;
@@ -56,8 +55,6 @@ public final class MessageLimits {
      * The limits of each member that has been seen, from the least recent to the most.
      */
     private final SequencedMap<MemberId, List<Limit>> announced = new LinkedHashMap<>();
-
-    private final Set<MemberId> reporting = ConcurrentHashMap.newKeySet();
 
     private final Map<String, LimitDispatcher> dispatchers = new ConcurrentHashMap<>();
 
@@ -108,9 +105,6 @@ public final class MessageLimits {
 
     /** Record a member's limits, which are {@code null} if it is unsupported. */
     public synchronized void introduced(MemberId member, LimitMessage.@Nullable Limits limits) {
-        if (limits != null && limits.reportsActivity()) {
-            this.reporting.add(member);
-        }
         if (limits != null && !limits.limits().equals(this.announced.putLast(member, limits.limits()))) {
             this.view = new View(null, this.view.limits());
             this.announced.putLast(this.members.self(), this.own);
@@ -120,14 +114,9 @@ public final class MessageLimits {
                     Optional.ofNullable(this.announced.get(present.id()))
                         .ifPresent((known) -> this.announced.putLast(present.id(), known));
                 }
-                this.reporting.remove(this.announced.pollFirstEntry().getKey());
+                this.announced.pollFirstEntry();
             }
         }
-    }
-
-    /** Return whether another member responds to a {@link LimitMessage.Inquiry}. */
-    public boolean reportsActivity(MemberId member) {
-        return this.reporting.contains(member);
     }
 
     public ClusterLimits current() {
