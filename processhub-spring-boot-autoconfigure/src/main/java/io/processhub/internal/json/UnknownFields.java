@@ -57,6 +57,9 @@ final class UnknownFields {
     /** The objects whose places similar objects have taken. */
     private final Set<JsonNode> displaced = identitySet();
 
+    /** The displaced values of maps, and the objects that are now under their keys. */
+    private final List<JsonNode> exchangedValues = new ArrayList<>();
+
     /** The objects that may have either changed or moved. */
     private final Set<JsonNode> ambiguous = identitySet();
 
@@ -127,7 +130,11 @@ final class UnknownFields {
         matchState(next);
         findHiddenMoves();
         if (!this.displaced.isEmpty() || !this.ambiguous.isEmpty()) {
-            Stream.of(this.matches.keySet(), this.matched, this.removed, this.added).forEach(Collection::clear);
+            matchState(next);
+        }
+        if (!this.matched.containsAll(this.exchangedValues)) {
+            // They have only taken each other's former values, so their keys decide.
+            this.exchangedValues.forEach(this.displaced::remove);
             matchState(next);
         }
         this.matches.forEach((after, one) -> fieldsOf(one.before()).forEach(after.asObject()::putIfAbsent));
@@ -147,6 +154,7 @@ final class UnknownFields {
 
     /** Outer objects are matched first, because they take their parts with them. */
     private void matchState(JsonNode next) {
+        Stream.of(this.matches.keySet(), this.matched, this.removed, this.added).forEach(Collection::clear);
         match(this.known, next, true);
         Set<JsonNode> opened = identitySet();
         for (int progress = -1; progress < this.matched.size() + opened.size();) {
@@ -245,6 +253,7 @@ final class UnknownFields {
             if ((exchanged || !one.keyed() && departed.contains(after))
                     && differences(one.before(), one.after()).size() > 1) {
                 this.displaced.add(one.before());
+                this.exchangedValues.addAll(one.keyed() ? List.of(one.before(), one.after()) : List.of());
             }
             else if (!one.keyed() && (arrived.contains(before) || !Set.<Object>of(valuesWithin(one.before()))
                 .containsAll(origins.getOrDefault(after, Set.of())))) {

@@ -238,6 +238,16 @@ class UnknownFieldsTest {
     }
 
     @Test
+    void mapValuesKeepTheirFieldsIfEachTakesTheFormerValuesOfTheNext() {
+        String stored = "{'moves':0,'all':{'a':{'lat':1,'lon':1,'x':1},'b':{'lat':2,'lon':2,'x':2},"
+                + "'c':{'lat':3,'lon':3,'x':3},'d':{'lat':4,'lon':4,'x':4}}}";
+        Fleet next = new Fleet(1, Map.of("a", new Position(2, 2), "b", new Position(3, 3), "c", new Position(4, 4), "d",
+                new Position(5, 5)));
+        assertThat(write(stored, next).replace('"', '\'')).contains("'lon':2,'x':1", "'lon':3,'x':2", "'lon':4,'x':3",
+                "'lon':5,'x':4");
+    }
+
+    @Test
     void equalPartOfAnotherObjectDoesNotInheritFields() {
         String stored = "{'all':[{'id':1,'tags':[],'item':{'v':0,'x':1}}]}";
         assertThat(write(stored, new Users(List.of(new User(2, Set.of(), new Item(0)))))).doesNotContain("\"x\"");
