@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 import io.processhub.MessageIncidentEvent;
 import io.processhub.ProcessHubException;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * a message that owes one is only awaited.
  */
 final class MessageEraser {
+
+    /** Limits the memory for compensations, whose messages are read in full. */
+    private static final int BATCH = 50;
 
     private final ErasureScope scope;
 
@@ -146,23 +151,19 @@ final class MessageEraser {
 
     private void giveUp(List<MessageRow> rows) {
         boolean group = this.scope.selector().group() != null;
-        List<MessageRow> others = new ArrayList<>();
-        for (MessageRow row : rows) {
-            if (this.scope.keepsCompensation(row)) {
-                this.host.messages().detach(row, group);
-            }
-            else if (row.section() == Section.PENDING && this.scope.owesCompensation(row)) {
-                this.messages += this.host.messages().compensate(row, group) ? 1 : 0;
-            }
-            else {
-                others.add(row);
-            }
-        }
-        List<MessageRow> deleted = this.store.deleteMessages(others);
+        Predicate<MessageRow> keeps = this.scope::keepsCompensation;
+        Predicate<MessageRow> owes = (row) -> row.section() == Section.PENDING && this.scope.owesCompensation(row);
+        batches(rows, keeps).forEach((batch) -> this.host.messages().detach(batch, group));
+        batches(rows, owes).forEach((batch) -> this.messages += this.host.messages().compensate(batch, group));
+        List<MessageRow> deleted = this.store.deleteMessages(rows.stream().filter(keeps.or(owes).negate()).toList());
         count(deleted);
         deleted.stream()
             .filter((row) -> row.section() == Section.PENDING && this.scope.senderStays(row))
             .forEach((row) -> this.host.messages().report(MessageIncidentEvent.Kind.DISCARDED, row));
+    }
+
+    private static List<List<MessageRow>> batches(List<MessageRow> rows, Predicate<MessageRow> wanted) {
+        return rows.stream().filter(wanted).gather(Gatherers.windowFixed(BATCH)).toList();
     }
 
     /** The running copy of a started message is counted instead of its name. */

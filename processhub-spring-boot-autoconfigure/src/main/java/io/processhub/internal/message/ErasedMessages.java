@@ -1,7 +1,9 @@
 package io.processhub.internal.message;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.MessageIncidentEvent;
@@ -16,7 +18,7 @@ import io.processhub.internal.store.StoredOrigin;
 /**
  * Gives up the erased messages of senders that stay. Their compensations lose what refers
  * to the erased receiver or group, so that the erasure does not select them. A method
- * changes nothing if its row has changed. Thread-safe.
+ * uses one transaction, which changes nothing if a row changes meanwhile. Thread-safe.
  */
 public final class ErasedMessages {
 
@@ -40,35 +42,41 @@ public final class ErasedMessages {
     }
 
     /**
-     * Replace a pending message with its compensation, unless it has been canceled, and
-     * return whether it was removed.
+     * Replace pending messages with their compensations, unless they have been canceled,
+     * and return how many were removed.
      */
-    public boolean compensate(MessageRow row, boolean leaveGroup) {
-        StoredMessage message = this.inboxes.store().find(row.slot());
-        StoredMessage compensation = (message != null)
-                ? MessageEncoder.compensationOf(message, CAUSE, this.inboxes.now()) : null;
-        if (message == null || compensation == null || !message.id().equals(row.id())) {
-            return false;
+    public int compensate(List<MessageRow> rows, boolean leaveGroup) {
+        Map<String, MessageRow> byId = rows.stream().collect(Collectors.toMap(MessageRow::id, (row) -> row));
+        List<MessageChange> changes = new ArrayList<>();
+        List<MessageRow> compensated = new ArrayList<>();
+        for (StoredMessage message : read(rows)) {
+            MessageRow row = byId.get(message.id());
+            StoredMessage compensation = MessageEncoder.compensationOf(message, CAUSE, this.inboxes.now());
+            if (row != null && compensation != null && message.status() == StoredMessage.Status.PENDING) {
+                changes.add(new MessageChange.Consume(message));
+                if (!message.isRunningCopy() || this.inboxes.store().exists(message)) {
+                    changes.addAll(List.of(new MessageChange.Require(message), send(compensation, leaveGroup)));
+                    compensated.add(row);
+                }
+            }
         }
-        MessageChange consume = new MessageChange.Consume(message);
-        if (!this.inboxes.store().exists(message)) {
-            return message.isRunningCopy() && this.commits.commit(List.of(consume));
+        if (changes.isEmpty() || !this.commits.commit(changes)) {
+            return 0;
         }
-        boolean sent = this.commits
-            .commit(List.of(new MessageChange.Require(message), consume, send(compensation, leaveGroup)));
-        if (sent) {
-            this.attempts.count(Event.COMPENSATED).increment();
-            report(MessageIncidentEvent.Kind.COMPENSATED, row);
-        }
-        return sent;
+        this.attempts.count(Event.COMPENSATED).add(compensated.size());
+        compensated.forEach((row) -> report(MessageIncidentEvent.Kind.COMPENSATED, row));
+        return (int) changes.stream().filter(MessageChange.Consume.class::isInstance).count();
     }
 
-    /** Keep a compensation that has already been sent. */
-    public void detach(MessageRow row, boolean leaveGroup) {
-        StoredMessage message = this.inboxes.store().find(row.slot());
-        if (message != null) {
-            this.commits.commit(List.of(new MessageChange.Consume(message), send(message, leaveGroup)));
-        }
+    /** Keep compensations that have already been sent. */
+    public void detach(List<MessageRow> rows, boolean leaveGroup) {
+        List<MessageChange> changes = new ArrayList<>();
+        read(rows).forEach((sent) -> changes.addAll(List.of(new MessageChange.Consume(sent), send(sent, leaveGroup))));
+        this.commits.commit(changes);
+    }
+
+    private List<StoredMessage> read(List<MessageRow> rows) {
+        return this.inboxes.store().findAll(rows.stream().map(MessageRow::slot).toList());
     }
 
     /** Publish the incident of a removed message. */

@@ -22,7 +22,14 @@ public interface MessageStore {
 
     PauseStore pauses();
 
-    @Nullable StoredMessage find(String slot);
+    default @Nullable StoredMessage find(String slot) {
+        return findAll(List.of(slot)).stream().findFirst().orElse(null);
+    }
+
+    /**
+     * Return the messages in one or more slots, in the order in which they were stored.
+     */
+    List<StoredMessage> findAll(List<String> slots);
 
     /**
      * Return whether a message is pending, and has not been replaced, canceled or

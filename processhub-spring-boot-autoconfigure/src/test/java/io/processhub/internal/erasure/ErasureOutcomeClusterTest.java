@@ -1,6 +1,7 @@
 package io.processhub.internal.erasure;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -115,6 +116,26 @@ class ErasureOutcomeClusterTest {
             .untilAsserted(() -> assertThat(incidents).filteredOn((event) -> event.receiver().value().endsWith(leaves))
                 .extracting(MessageIncidentEvent::kind)
                 .containsExactlyInAnyOrder(Kind.COMPENSATED, Kind.COMPENSATED, Kind.COMPENSATED, Kind.DISCARDED));
+    }
+
+    @Test
+    void compensationsShareTransactions() {
+        String transactions = "select count(distinct xmin::text) from PROCESSHUB_MESSAGE where sender = '@erased'";
+        HubMessage deposit = write("bulk").inGroup("bulk").after(LATER).onFailure(write("refunded"));
+        call("payer", (own) -> Collections.nCopies(60, deposit).forEach(own::send));
+        MessageSelector chats = new MessageSelector("chat", null, null);
+        this.hub.pauseMessages(chats);
+        try {
+            await().until(() -> this.cluster.kit().members().getLast().hub().messagePauses().size() == 1);
+            assertThat(erase(ErasureSelector.ofEntity("chat", "bulk")).messages()).isEqualTo(60);
+            assertThat(this.cluster.jdbc().queryForObject(transactions, Integer.class)).isEqualTo(2);
+            assertThat(erase(ErasureSelector.ofGroup("bulk")).messages()).isZero();
+            assertThat(this.cluster.jdbc().queryForObject(transactions, Integer.class)).isEqualTo(2);
+        }
+        finally {
+            this.hub.resumeMessages(chats);
+        }
+        assertWrites("refunded", 60);
     }
 
     @Test

@@ -159,15 +159,11 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     @Override
-    public @Nullable StoredMessage find(String slot) {
-        return query(
-                new Sql(this.table.select() + " where slot = ? and hub_id = ? and status <> ? and queue not in (?, ?)",
-                        slot, this.table.hubId(), MessageTable.STARTED, this.table.discardedQueue(),
-                        this.table.pauseQueue()),
-                MessageTable::read)
-            .stream()
-            .findFirst()
-            .orElse(null);
+    public List<StoredMessage> findAll(List<String> slots) {
+        return query(new Sql(this.table.select() + " where ").in("slot", slots)
+            .add(" and hub_id = ? and status <> ? and concat(queue, '') not in (?, ?) order by seq + 0",
+                    this.table.hubId(), MessageTable.STARTED, this.table.discardedQueue(), this.table.pauseQueue()),
+                MessageTable::read);
     }
 
     @Override
