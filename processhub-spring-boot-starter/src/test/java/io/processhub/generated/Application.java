@@ -138,9 +138,14 @@ class Application {
     Object discard(String group) {
         MessageDelivery delivery = messages();
         MessageStore store = delivery.requireDatabase().messages();
-        return store.discardAll(store
-            .list(StoredMessage.Status.PENDING, null, 10, (message) -> group.equals(MessageEncoder.groupOf(message)))
-            .messages(), delivery.now());
+        return store
+            .discardUnlocked(
+                    store
+                        .list(StoredMessage.Status.PENDING, null, 10,
+                                (message) -> group.equals(MessageEncoder.groupOf(message)))
+                        .messages(),
+                    delivery.now())
+            .size();
     }
 
     MessageDelivery messages() {

@@ -1,6 +1,7 @@
 package io.processhub.internal.erasure;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 
@@ -50,11 +51,13 @@ public final class Erasure {
 
     private final @Nullable ErasureStore store;
 
+    private final InstantSource clock;
+
     private final EntityEraser entities;
 
     private final @Nullable MessageEraser messages;
 
-    /** The time of the store up to which the hashes of IDs are removed. */
+    /** The time up to which the hashes of IDs are removed. */
     private long hashesUpTo;
 
     public Erasure(ErasureSelector selector, ErasureHost host, EntityMaintenance maintenance) {
@@ -67,6 +70,7 @@ public final class Erasure {
         this.host = host;
         this.stores = maintenance.settings().store();
         this.store = store;
+        this.clock = maintenance.settings().entities().clock();
         this.entities = new EntityEraser(scope, store, host, maintenance);
         this.messages = (store != null) ? new MessageEraser(scope, store, host) : null;
     }
@@ -105,14 +109,13 @@ public final class Erasure {
         requireSupport();
         requests.whileHolding(this.selector, this::repeatPasses);
         // The work of a group is fenced by the rows of its messages.
-        for (int searches = 0; this.selector.group() == null; searches++) {
+        boolean complete = this.selector.group() != null;
+        for (int searches = 0; !complete; searches++) {
             if (searches == MAX_FINAL_SEARCHES) {
                 throw incomplete(this.selector, null);
             }
             awaitOpenCommits();
-            if (requests.whileHolding(this.selector, this::runFinalSearch)) {
-                break;
-            }
+            complete = requests.whileHolding(this.selector, this::runFinalSearch);
         }
         return result();
     }
@@ -128,7 +131,7 @@ public final class Erasure {
         if (this.store != null) {
             Duration timeout = this.store.commitTimeout();
             // One half allows for differing clocks, and the other for reading those rows.
-            this.hashesUpTo = this.store.now() + timeout.toMillis() / 2;
+            this.hashesUpTo = this.clock.millis() + timeout.toMillis() / 2;
             long end = Time.after(timeout);
             log.debug("The final search for {} begins in {}.", this.selector, timeout);
             while (!Time.hasPassed(end)) {

@@ -92,11 +92,7 @@ final class Erasures {
         }).copy();
     }
 
-    CompletableFuture<ErasureResult> preview(ErasureSelector selector) {
-        return start(selector, Step.PREVIEW);
-    }
-
-    private CompletableFuture<ErasureResult> start(ErasureSelector selector, Step step) {
+    CompletableFuture<ErasureResult> start(ErasureSelector selector, Step step) {
         if (this.setup.cluster().isCallOnly()) {
             return forward(selector, step);
         }
@@ -107,11 +103,10 @@ final class Erasures {
     }
 
     private CompletableFuture<ErasureResult> runHere(ErasureSelector selector, Step step) {
-        EntityMaintenance maintenance = new EntityMaintenance(this.setup.states(), this.setup.types());
-        return CompletableFuture.supplyAsync(() -> {
-            Erasure erasure = new Erasure(selector, this.host, maintenance);
-            return (step == Step.RUN) ? erasure.run(this.requests) : erasure.preview();
-        }, THREADS);
+        Erasure erasure = new Erasure(selector, this.host,
+                new EntityMaintenance(this.setup.states(), this.setup.types()));
+        return CompletableFuture.supplyAsync((step == Step.RUN) ? () -> erasure.run(this.requests) : erasure::preview,
+                THREADS);
     }
 
     private CompletableFuture<ErasureResult> forward(ErasureSelector selector, Step step) {

@@ -42,6 +42,7 @@ import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Message.Operate.Operation;
@@ -502,7 +503,7 @@ public final class LocalHub implements Hub {
 
     /** Count what an erasure would remove. */
     public CompletableFuture<ErasureResult> previewErasure(ErasureSelector selector) {
-        return this.run.erasures().preview(selector);
+        return this.run.erasures().start(selector, ErasureMessage.Step.PREVIEW);
     }
 
     public MessageDelivery messages() {

@@ -175,7 +175,7 @@ final class Requests {
      */
     CompletableFuture<StartResult> activate(List<ChildSpec> entities) {
         return post(this.starts, (number) -> new CoordinatorInput.Start(number, entities, List.of(), false,
-                ACTIVATION_TIMEOUT, false, false));
+                ACTIVATION_TIMEOUT, false, false, false));
     }
 
     /** Post a request under a new number, and return its result. */

@@ -11,6 +11,7 @@ import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.progress.WorkHandle;
 import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.StoredOrigin;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +94,7 @@ public final class ChildIdentity implements ThreadContext.Identity, ExecutionMon
     public static @Nullable ReceivedMessage currentMessage() {
         ChildIdentity current = current();
         return (current != null && current.call instanceof MessageAttempt attempt)
-                ? new ReceivedMessage(attempt.message().id(), attempt.context().get(MessageAttempt.FAILURE)) : null;
+                ? new ReceivedMessage(attempt.message().id(), attempt.context().get(StoredOrigin.FAILURE)) : null;
     }
 
     /** Return the message that the current thread is executing for a hub, if any. */

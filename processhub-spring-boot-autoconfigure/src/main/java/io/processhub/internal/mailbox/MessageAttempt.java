@@ -12,7 +12,6 @@ import io.processhub.internal.chain.Kind;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.store.StoredMessage;
-import io.processhub.internal.store.StoredOrigin;
 import io.processhub.internal.transaction.MessageOutbox;
 import io.processhub.internal.type.DeclaredExceptions;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +30,6 @@ public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<
         MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout, CompletableFuture<Outcome> outcome,
         AtomicReference<@Nullable FailureSummary> summary, Cancellation cancellation,
         boolean urgent) implements Invocation {
-
-    /**
-     * The context entry of a compensation that describes why the original message failed.
-     */
-    public static final String FAILURE = StoredOrigin.FAILURE;
 
     /** How an attempt has ended. */
     public enum Verdict {

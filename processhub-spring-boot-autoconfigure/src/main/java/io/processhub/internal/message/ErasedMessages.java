@@ -15,44 +15,32 @@ import io.processhub.internal.store.StoredGroup;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredOrigin;
 
+import static io.processhub.internal.store.StoredMessage.Status.PENDING;
+
 /**
  * Gives up the erased messages of senders that stay. Their compensations lose what refers
  * to the erased receiver or group, so that the erasure does not select them. A method
  * uses one transaction, which changes nothing if a row changes meanwhile. Thread-safe.
  */
-public final class ErasedMessages {
+public record ErasedMessages(MessageCommits commits, Inboxes inboxes, MessageAttempts attempts,
+        MessageIncidents incidents) {
 
     private static final String SENDER = "@erased";
 
     private static final String CAUSE = "the receiver or the group of the message was erased";
-
-    private final MessageCommits commits;
-
-    private final Inboxes inboxes;
-
-    private final MessageAttempts attempts;
-
-    private final MessageIncidents incidents;
-
-    ErasedMessages(MessageCommits commits, Inboxes inboxes, MessageAttempts attempts, MessageIncidents incidents) {
-        this.commits = commits;
-        this.inboxes = inboxes;
-        this.attempts = attempts;
-        this.incidents = incidents;
-    }
 
     /**
      * Replace pending messages with their compensations, unless they have been canceled,
      * and return how many were removed.
      */
     public int compensate(List<MessageRow> rows, boolean leaveGroup) {
-        Map<String, MessageRow> byId = rows.stream().collect(Collectors.toMap(MessageRow::id, (row) -> row));
+        Map<String, MessageRow> bySlot = rows.stream().collect(Collectors.toMap(MessageRow::slot, (row) -> row));
         List<MessageChange> changes = new ArrayList<>();
         List<MessageRow> compensated = new ArrayList<>();
-        for (StoredMessage message : read(rows)) {
-            MessageRow row = byId.get(message.id());
+        for (StoredMessage message : this.inboxes.store().findAll(List.copyOf(bySlot.keySet()))) {
+            MessageRow row = bySlot.get(message.slot());
             StoredMessage compensation = MessageEncoder.compensationOf(message, CAUSE, this.inboxes.now());
-            if (row != null && compensation != null && message.status() == StoredMessage.Status.PENDING) {
+            if (row != null && row.id().equals(message.id()) && compensation != null && message.status() == PENDING) {
                 changes.add(new MessageChange.Consume(message));
                 if (!message.isRunningCopy() || this.inboxes.store().exists(message)) {
                     changes.addAll(List.of(new MessageChange.Require(message), send(compensation, leaveGroup)));
@@ -71,12 +59,9 @@ public final class ErasedMessages {
     /** Keep compensations that have already been sent. */
     public void detach(List<MessageRow> rows, boolean leaveGroup) {
         List<MessageChange> changes = new ArrayList<>();
-        read(rows).forEach((sent) -> changes.addAll(List.of(new MessageChange.Consume(sent), send(sent, leaveGroup))));
+        List<StoredMessage> found = this.inboxes.store().findAll(rows.stream().map(MessageRow::slot).toList());
+        found.forEach((sent) -> changes.addAll(List.of(new MessageChange.Consume(sent), send(sent, leaveGroup))));
         this.commits.commit(changes);
-    }
-
-    private List<StoredMessage> read(List<MessageRow> rows) {
-        return this.inboxes.store().findAll(rows.stream().map(MessageRow::slot).toList());
     }
 
     /** Publish the incident of a removed message. */

@@ -19,7 +19,6 @@ import java.util.function.Function;
 import io.processhub.ChildKey;
 import io.processhub.HubMessage;
 import io.processhub.internal.json.ValueJson;
-import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.StoredGroup;
@@ -170,7 +169,7 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
             return null;
         }
         Map<String, String> context = contextOf(failed);
-        context.put(MessageAttempt.FAILURE, cause);
+        context.put(StoredOrigin.FAILURE, cause);
         context.put(StoredOrigin.ENTRY, failed.sender());
         String id = TextDigest.of(failed.id()).toString();
         return new StoredMessage(id, id, failed.call().receiver(), call, null, ValueJson.PLAIN.write(context, CONTEXT),

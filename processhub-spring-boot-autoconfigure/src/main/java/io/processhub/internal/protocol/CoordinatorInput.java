@@ -66,11 +66,6 @@ public sealed interface CoordinatorInput {
     record Start(long request, List<ChildSpec> specs, List<ChildError> errors, boolean checkExisting, Duration timeout,
             boolean awaitBuilt, boolean unlessStopped, boolean durable) implements CoordinatorInput {
 
-        public Start(long request, List<ChildSpec> specs, List<ChildError> errors, boolean checkExisting,
-                Duration timeout, boolean awaitBuilt, boolean unlessStopped) {
-            this(request, specs, errors, checkExisting, timeout, awaitBuilt, unlessStopped, false);
-        }
-
         public Start {
             specs = List.copyOf(specs);
             errors = List.copyOf(errors);
@@ -78,7 +73,7 @@ public sealed interface CoordinatorInput {
 
         public Start(long request, List<ChildSpec> specs, List<ChildError> errors, boolean checkExisting,
                 Duration timeout) {
-            this(request, specs, errors, checkExisting, timeout, false, false);
+            this(request, specs, errors, checkExisting, timeout, false, false, false);
         }
     }
 

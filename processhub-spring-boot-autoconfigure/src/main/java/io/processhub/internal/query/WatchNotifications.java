@@ -174,38 +174,35 @@ public final class WatchNotifications {
      * them.
      */
     public void flush() {
-        this.links.keySet().forEach(this::sendInOrder);
+        this.links.keySet().forEach(this::sendPending);
     }
 
     private void send(String node) {
-        if (sendInOrder(node)) {
+        if (sendPending(node)) {
             LockSupport.parkNanos(SEND_PAUSE);
-        }
-    }
-
-    private boolean sendInOrder(String node) {
-        synchronized (this.senders) {
-            return sendPending(node);
         }
     }
 
     /** Return whether to pause. A new watch of an idle child must not delay the next. */
     private boolean sendPending(String node) {
-        Peer peer = this.peers.get(node);
-        List<ChildKey> watched = new ArrayList<>();
-        List<ChildKey> ended = new ArrayList<>();
-        List<ChildKey> changed = new ArrayList<>();
-        if (peer != null) {
-            take(peer.unannounced()).forEach((key) -> (this.watches.keys().contains(key) ? watched : ended).add(key));
-            changed.addAll(take(peer.changed()));
+        synchronized (this.senders) {
+            Peer peer = this.peers.get(node);
+            List<ChildKey> watched = new ArrayList<>();
+            List<ChildKey> ended = new ArrayList<>();
+            List<ChildKey> changed = new ArrayList<>();
+            if (peer != null) {
+                take(peer.unannounced())
+                    .forEach((key) -> (this.watches.keys().contains(key) ? watched : ended).add(key));
+                changed.addAll(take(peer.changed()));
+            }
+            ProgressLink link = this.links.get(node);
+            ProgressExchange progress = (link != null) ? link.next() : null;
+            if (progress != null || !watched.isEmpty() || !ended.isEmpty() || !changed.isEmpty()) {
+                this.cluster.send(node, new Message.Watching(this.self, watched, ended, changed, progress, List.of()));
+            }
+            return !watched.isEmpty() || !changed.isEmpty()
+                    || progress != null && progress.snapshots().stream().anyMatch((one) -> !one.reports().isEmpty());
         }
-        ProgressLink link = this.links.get(node);
-        ProgressExchange progress = (link != null) ? link.next() : null;
-        if (progress != null || !watched.isEmpty() || !ended.isEmpty() || !changed.isEmpty()) {
-            this.cluster.send(node, new Message.Watching(this.self, watched, ended, changed, progress, List.of()));
-        }
-        return !watched.isEmpty() || !changed.isEmpty()
-                || progress != null && progress.snapshots().stream().anyMatch((one) -> !one.reports().isEmpty());
     }
 
     private static List<ChildKey> take(Set<ChildKey> keys) {

@@ -179,14 +179,6 @@ public final class CheckpointWriter {
         this.lineage = this.lineage.deleted(this.store.newLineage(false).origin());
     }
 
-    private CompletionStage<@Nullable StateCopy> check() {
-        return this.store.check(this.claim).whenComplete((entry, _) -> {
-            if (entry != null && entry.discarded()) {
-                this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.CONFLICT);
-            }
-        });
-    }
-
     /**
      * Compare the store with what this writer last read or wrote. Fence the child if its
      * state has been replaced, and write the state again if the map has lost it.
@@ -200,7 +192,10 @@ public final class CheckpointWriter {
             knownVersion = this.writtenVersion;
             writer = this.claim.continuing(this.lineage, this.loaded);
         }
-        return check().thenCompose((entry) -> {
+        return this.store.check(this.claim).thenCompose((entry) -> {
+            if (entry != null && entry.discarded()) {
+                this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.CONFLICT);
+            }
             long epoch = this.claim.epoch();
             boolean intact = entry != null && entry.isOpenedBy(epoch, writer.lineage())
                     && entry.version() >= knownVersion;

@@ -30,9 +30,6 @@ public interface ErasureStore {
 
     boolean enforcesCommitTimeout();
 
-    /** Return the time with which rows are written, in milliseconds since 1970. */
-    long now();
-
     /**
      * Delete the rows that have only a hash of a child's ID: the records of removals, the
      * requests for interrupts, and the positions of removed messages. No prefix selects a

@@ -62,15 +62,7 @@ public interface MessageStore {
      */
     boolean discard(StoredMessage message, long now);
 
-    /**
-     * Discard the pending messages that no transaction has locked, and return their
-     * number.
-     */
-    default int discardAll(List<StoredMessage> messages, long now) {
-        return discardUnlocked(messages, now).size();
-    }
-
-    /** Like {@link #discardAll}, but return the discarded messages. */
+    /** Discard the pending messages that no transaction has locked, and return them. */
     List<StoredMessage> discardUnlocked(List<StoredMessage> messages, long now);
 
     /**

@@ -308,7 +308,7 @@ class ErasureClusterTest {
         store.discard(Objects.requireNonNull(store.find(delayed.getFirst())), cluster.clock().millis());
         hub.send(write("absent", MARKER).inGroup(TENANT).after(LATER));
         String discarded = hub.send(write("absent", MARKER).inGroup(TENANT).after(LATER));
-        store.discardAll(List.of(Objects.requireNonNull(store.find(discarded))), cluster.clock().millis());
+        store.discardUnlocked(List.of(Objects.requireNonNull(store.find(discarded))), cluster.clock().millis());
         hub.pauseMessages(new MessageSelector("chat", null, TENANT), Duration.ofSeconds(1));
         hub.pauseMessages(MessageSelector.ofGroup(TENANT));
         cluster.clock().advance(Duration.ofSeconds(2));

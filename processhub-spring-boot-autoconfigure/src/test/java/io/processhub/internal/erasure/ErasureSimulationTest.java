@@ -256,7 +256,6 @@ class ErasureSimulationTest {
             case "withdraw" -> change((List<MessageRow>) args[0], this::withdraw);
             case "deleteMessages" -> change((List<MessageRow>) args[0], this::delete);
             case "findEntity" -> this.entities.stream().map((key) -> new ErasureStore.EntityRow(key, 1)).toList();
-            case "now" -> 0L;
             case "enforcesCommitTimeout", "deleteHashes" -> true;
             case "commitTimeout" -> this.commitTimeout;
             case "removeCompensations", "deleteEntities", "deleteKeys" -> List.of();

@@ -39,7 +39,7 @@ class LostMigrationClusterTest {
     @Test
     void registryAcceptsCommandsSoonAfterLostMigrations() {
         HazelcastInstance oldest = this.network.start();
-        HazelcastRegistryMap map = new HazelcastRegistryMap(oldest, "hub");
+        HazelcastRegistryMap map = new HazelcastRegistryMap(oldest, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
         List<RegistryCommand> commands = IntStream.range(0, 1000)
             .<RegistryCommand>mapToObj((i) -> new RegistryCommand.Purge(ChildKey.of("k" + i), -1, -1))
             .toList();

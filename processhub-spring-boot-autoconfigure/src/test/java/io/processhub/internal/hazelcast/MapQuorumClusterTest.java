@@ -70,7 +70,7 @@ class MapQuorumClusterTest {
     @Test
     void readsSucceedWithoutQuorum() throws Exception {
         HazelcastInstance member = start(new MapQuorum(2));
-        HazelcastRegistryMap map = new HazelcastRegistryMap(member, "hub");
+        HazelcastRegistryMap map = new HazelcastRegistryMap(member, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
         assertThat(
                 map.scan(new RegistryView(), Instant.EPOCH, Set.of()).toCompletableFuture().get(30, TimeUnit.SECONDS))
             .isNotNull();
@@ -161,7 +161,7 @@ class MapQuorumClusterTest {
     }
 
     private static ChildRecord write(HazelcastInstance member, String hubId, String key) throws Exception {
-        return new HazelcastRegistryMap(member, hubId)
+        return new HazelcastRegistryMap(member, hubId, HazelcastRegistryMap.DEFAULT_TIMEOUT)
             .apply(List.of(new RegistryCommand.Create(ChildSpec.of(key, "type", null), 1, new MemberId("member"),
                     Role.ACTIVE, 1, false)))
             .toCompletableFuture()
@@ -176,7 +176,8 @@ class MapQuorumClusterTest {
     private static List<String> keys(HazelcastInstance... members) throws Exception {
         List<String> keys = new ArrayList<>();
         for (HazelcastInstance member : members) {
-            new HazelcastRegistryMap(member, "hub").scan(new RegistryView(), Instant.EPOCH, Set.of())
+            new HazelcastRegistryMap(member, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT)
+                .scan(new RegistryView(), Instant.EPOCH, Set.of())
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS)
                 .newer()

@@ -41,8 +41,9 @@ class RegistryMergeClusterTest {
         RecordingClusterListener listener = new RecordingClusterListener();
         new HazelcastCluster(this.younger, "hub").open(listener);
         String idBefore = listener.self();
-        HazelcastRegistryMap left = new HazelcastRegistryMap(this.oldest, "hub");
-        HazelcastRegistryMap right = new HazelcastRegistryMap(this.younger, "hub");
+        HazelcastRegistryMap left = new HazelcastRegistryMap(this.oldest, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        HazelcastRegistryMap right = new HazelcastRegistryMap(this.younger, "hub",
+                HazelcastRegistryMap.DEFAULT_TIMEOUT);
         ChildRecord shared = apply(left, create("shared", 1));
         HazelcastTestSupport.waitAllForSafeState(this.oldest, this.younger);
 

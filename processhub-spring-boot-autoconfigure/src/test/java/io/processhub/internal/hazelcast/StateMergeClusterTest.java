@@ -20,6 +20,7 @@ import io.processhub.ChildKey;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.hazelcast.MapQuorum;
+import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCopy;
@@ -66,8 +67,8 @@ class StateMergeClusterTest {
     void mergeKeepsTheStateWithMoreWritesAndFencesTheOther() throws Exception {
         HazelcastInstance oldest = start(0);
         HazelcastInstance younger = start(0);
-        HazelcastStateStore left = new HazelcastStateStore(oldest, "hub");
-        HazelcastStateStore right = new HazelcastStateStore(younger, "hub");
+        HazelcastStateStore left = new HazelcastStateStore(oldest, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        HazelcastStateStore right = new HazelcastStateStore(younger, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
         for (String key : new String[] { "taken-over-left", "taken-over-right", "written-right" }) {
             get(left.save(claim(key, 5), 1, bytes(1)));
         }
@@ -99,8 +100,8 @@ class StateMergeClusterTest {
     void aSideWithoutQuorumWritesNothing() throws Exception {
         HazelcastInstance winner = start(1);
         HazelcastInstance loser = start(2);
-        HazelcastStateStore left = new HazelcastStateStore(winner, "hub");
-        HazelcastStateStore right = new HazelcastStateStore(loser, "hub");
+        HazelcastStateStore left = new HazelcastStateStore(winner, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        HazelcastStateStore right = new HazelcastStateStore(loser, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
         await().ignoreExceptions()
             .untilAsserted(
                     () -> assertThat(get(right.save(claim("child", 5), 1, bytes(1)))).isEqualTo(new Stamp(5, 1)));
@@ -142,7 +143,8 @@ class StateMergeClusterTest {
             // Hazelcast visits the maps in the order of their names' hash codes.
             for (int i = 0; i < 20; i++) {
                 HazelcastInstance member = this.network.get(i % 2);
-                get(new HazelcastStateStore(member, "hub" + i).save(claim("child", 5), 1, bytes(1)));
+                get(new HazelcastStateStore(member, "hub" + i, HazelcastRegistryMap.DEFAULT_TIMEOUT)
+                    .save(claim("child", 5), 1, bytes(1)));
                 String orders = "orders" + i;
                 if (loading) {
                     MapService maps = Accessors.getService(member, MapService.SERVICE_NAME);

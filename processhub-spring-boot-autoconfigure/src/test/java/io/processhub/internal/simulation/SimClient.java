@@ -121,7 +121,8 @@ final class SimClient {
         this.pendingStarts.put(this.requests, keys);
         this.uncontestedStops.values().forEach((unwanted) -> unwanted.removeAll(keys));
         this.stopped.removeAll(keys);
-        node.signal(new CoordinatorInput.Start(this.requests, specs, List.of(), false, timeout, this.awaiting, false));
+        node.signal(new CoordinatorInput.Start(this.requests, specs, List.of(), false, timeout, this.awaiting, false,
+                false));
     }
 
     /**
@@ -131,7 +132,7 @@ final class SimClient {
         this.starting.put(++this.requests, specs.stream().map(ChildSpec::key).collect(Collectors.toSet()));
         this.pendingStarts.put(this.requests, new HashSet<>());
         node.signal(new CoordinatorInput.Start(this.requests, specs, List.of(), false, Duration.ofSeconds(10), false,
-                true));
+                true, false));
     }
 
     /**
@@ -178,7 +179,7 @@ final class SimClient {
     void activate(SimNode node, ChildKey key, Consumer<StartResult> result) {
         this.activating.put(++this.requests, result);
         node.signal(new CoordinatorInput.Start(this.requests, List.of(node.ranges().specOf(key)), List.of(), false,
-                Duration.ofSeconds(2), false, false));
+                Duration.ofSeconds(2), false, false, false));
     }
 
     private record Change(long startId, int number) {

@@ -384,10 +384,10 @@ abstract class MessageContract {
                 new MessageStore.LaneRange(lane, rows.getLast().position(), 3),
                 new MessageStore.LaneRange(lane, -1, 1))))
             .isEqualTo(List.of(rows.subList(2, 5), List.of(), rows.subList(0, 1)));
-        assertThat(store.discardAll(
-                store.list(StoredMessage.Status.PENDING, null, 2, (message) -> message.lane().equals(lane)).messages(),
-                1))
-            .isEqualTo(2);
+        assertThat(store
+            .discardUnlocked(store.list(StoredMessage.Status.PENDING, null, 2, (message) -> message.lane().equals(lane))
+                .messages(), 1)
+            .size()).isEqualTo(2);
         assertThat(store.readLanes(List.of(new MessageStore.LaneRange(lane, -1, 10))).getFirst()).hasSize(4);
         this.cluster.clock().advance(Duration.ofSeconds(30));
         this.receiver.awaitState(1L, 2L, 12L, 13L, 14L, 15L, 16L);

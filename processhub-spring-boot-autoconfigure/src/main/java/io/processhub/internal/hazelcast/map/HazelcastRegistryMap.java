@@ -49,10 +49,6 @@ public final class HazelcastRegistryMap implements RegistryMap {
     /** The number of the latest scan, and the lock of the running one. */
     private final AtomicLong scans = new AtomicLong();
 
-    public HazelcastRegistryMap(HazelcastInstance hazelcast, String hubId) {
-        this(hazelcast, hubId, DEFAULT_TIMEOUT);
-    }
-
     public HazelcastRegistryMap(HazelcastInstance hazelcast, String hubId, Duration timeLimit) {
         this(hazelcast, hubId, timeLimit, () -> Duration.ZERO);
     }

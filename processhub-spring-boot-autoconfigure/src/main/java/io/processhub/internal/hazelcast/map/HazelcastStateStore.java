@@ -77,10 +77,6 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
      */
     private final Map<Integer, StateQueue<StateCommand, StateCopy>> strictQueues = new ConcurrentHashMap<>();
 
-    public HazelcastStateStore(HazelcastInstance hazelcast, String hubId) {
-        this(hazelcast, hubId, HazelcastRegistryMap.DEFAULT_TIMEOUT);
-    }
-
     public HazelcastStateStore(HazelcastInstance hazelcast, String hubId, Duration timeLimit) {
         this(hazelcast, hubId, timeLimit, () -> Duration.ZERO);
     }

@@ -88,15 +88,10 @@ final class JdbcErasureStore implements ErasureStore {
     }
 
     @Override
-    public long now() {
-        return this.clock.millis();
-    }
-
-    @Override
     public void deleteHashes(@Nullable ChildKey entity, long upTo) {
         this.executor.execute((session) -> {
             this.keys.put(session,
-                    Map.of(RollbackDetector.ERASURE, new StateEnvelope.Receipt(0, now(), null, null, 0)));
+                    Map.of(RollbackDetector.ERASURE, new StateEnvelope.Receipt(0, this.clock.millis(), null, null, 0)));
             return entity != null && this.keys.deleteRemoval(session, entity);
         });
         Optional<String> next = (entity == null) ? Optional.of("") : Optional.empty();

@@ -164,9 +164,8 @@ record KeyTable(String table, String hubId, Duration retention) {
     }
 
     boolean deleteRemoval(SqlSession session, ChildKey row) throws SQLException {
-        return session.update(session.dialect()
-            .deleteFrom(this.table)
-            .add(" where id = ?", id(new KeyId(row, RollbackDetector.REMOVAL)))) > 0;
+        String id = id(new KeyId(row, RollbackDetector.REMOVAL));
+        return session.update(session.dialect().deleteFrom(this.table).add(" where id = ?", id)) > 0;
     }
 
     /**

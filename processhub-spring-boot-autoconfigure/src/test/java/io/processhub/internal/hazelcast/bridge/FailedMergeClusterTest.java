@@ -30,6 +30,7 @@ import com.hazelcast.test.Accessors;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.map.NewerStateMergePolicy;
+import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.hazelcast.map.StateEntry;
 import io.processhub.internal.store.StateClaim;
@@ -162,7 +163,7 @@ class FailedMergeClusterTest {
     private IMap<Object, Object> fill(HazelcastInstance member, int hub) {
         await().until(() -> member.getPartitionService().getPartition(0).getOwner() != null);
         this.members.awaitSafe();
-        HazelcastStateStore store = new HazelcastStateStore(member, "hub" + hub);
+        HazelcastStateStore store = new HazelcastStateStore(member, "hub" + hub, HazelcastRegistryMap.DEFAULT_TIMEOUT);
         for (int i = 0; i < STATES; i++) {
             get(store.save(new StateClaim(ChildKey.of("child-" + i), 7, 5), 1, new byte[] { (byte) hub }));
         }

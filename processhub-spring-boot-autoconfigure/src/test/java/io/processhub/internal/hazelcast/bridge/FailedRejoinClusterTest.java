@@ -28,6 +28,7 @@ import com.hazelcast.test.Accessors;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
+import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.protocol.MergePreference;
 import io.processhub.internal.runtime.Job;
@@ -209,7 +210,7 @@ class FailedRejoinClusterTest {
 
     private void assertStatesSurviveMerge(HazelcastInstance member) {
         this.members.awaitSafe();
-        HazelcastStateStore store = new HazelcastStateStore(member, "hub");
+        HazelcastStateStore store = new HazelcastStateStore(member, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
         for (int i = 0; i < 40; i++) {
             get(store.save(new StateClaim(ChildKey.of("child-" + i), 7, 5), 1, new byte[] { 1 }));
         }

@@ -147,7 +147,8 @@ class DurableRegistryMapClusterTest {
     private List<ChildRecord> scanAll() {
         return this.members.all()
             .stream()
-            .map((member) -> new HazelcastRegistryMap(member, "hub").scan(new RegistryView(), Instant.EPOCH, Set.of()))
+            .map((member) -> new HazelcastRegistryMap(member, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT)
+                .scan(new RegistryView(), Instant.EPOCH, Set.of()))
             .flatMap((scan) -> TestApplications.get(scan).newer().stream())
             .toList();
     }

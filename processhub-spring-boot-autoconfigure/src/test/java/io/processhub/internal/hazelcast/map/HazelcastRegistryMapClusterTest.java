@@ -44,7 +44,8 @@ class HazelcastRegistryMapClusterTest extends RegistryMapContract {
     @Test
     void acknowledgedRecordsSurviveMemberCrashUnderLoad() throws Exception {
         try (HazelcastMembers cluster = HazelcastMembers.withLongBackupTimeout(3)) {
-            HazelcastRegistryMap map = new HazelcastRegistryMap(cluster.get(0), "hub");
+            HazelcastRegistryMap map = new HazelcastRegistryMap(cluster.get(0), "hub",
+                    HazelcastRegistryMap.DEFAULT_TIMEOUT);
             Queue<ChildRecord> acknowledged = new ConcurrentLinkedQueue<>();
             MapFaults.crashDuringCalls(400, cluster.get(1),
                     (call) -> map.apply(creates(call * 100, 100)).thenAccept(acknowledged::addAll));
@@ -83,7 +84,8 @@ class HazelcastRegistryMapClusterTest extends RegistryMapContract {
     void callOnTerminatedMemberFails() {
         HazelcastMembers ended = new HazelcastMembers(1);
         ended.close();
-        CompletableFuture<List<ChildRecord>> answer = new HazelcastRegistryMap(ended.get(0), "hub")
+        CompletableFuture<List<ChildRecord>> answer = new HazelcastRegistryMap(ended.get(0), "hub",
+                HazelcastRegistryMap.DEFAULT_TIMEOUT)
             .apply(List.of(create("a", 1)))
             .toCompletableFuture();
         assertThat(answer).isCompletedExceptionally();

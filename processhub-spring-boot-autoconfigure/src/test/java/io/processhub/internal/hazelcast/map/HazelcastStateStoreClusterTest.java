@@ -174,7 +174,8 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
     void statesAreStoredWithCustomPartitioningStrategy() throws Exception {
         try (HazelcastMembers strange = new HazelcastMembers(2, (config) -> config
             .setProperty("hazelcast.partitioning.strategy.class", StringPartitioningStrategy.class.getName()))) {
-            HazelcastStateStore store = new HazelcastStateStore(strange.get(0), "hub");
+            HazelcastStateStore store = new HazelcastStateStore(strange.get(0), "hub",
+                    HazelcastRegistryMap.DEFAULT_TIMEOUT);
             List<CompletableFuture<?>> saved = new ArrayList<>();
             IntStream.range(0, 500)
                 .forEach((child) -> saved.add(store.save(claim(child), 1, new byte[] { 1 }).toCompletableFuture()));
@@ -199,17 +200,18 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
     void callOnTerminatedMemberFails() {
         HazelcastMembers ended = new HazelcastMembers(1);
         ended.close();
-        assertThat(new HazelcastStateStore(ended.get(0), "hub").open(claim(1)).toCompletableFuture())
-            .failsWithin(TestApplications.LONG)
-            .withThrowableOfType(ExecutionException.class);
+        assertThat(new HazelcastStateStore(ended.get(0), "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT).open(claim(1))
+            .toCompletableFuture()).failsWithin(TestApplications.LONG).withThrowableOfType(ExecutionException.class);
     }
 
     @Test
     void alarmIndexFollowsChangesWithoutScanningTheMapForEachPoll() {
-        HazelcastStateStore writer = new HazelcastStateStore(members.get(1), "alarms");
+        HazelcastStateStore writer = new HazelcastStateStore(members.get(1), "alarms",
+                HazelcastRegistryMap.DEFAULT_TIMEOUT);
         IntStream.range(0, 20).forEach((id) -> setAlarm(writer, id, 1, Instant.ofEpochSecond(id * 100L)));
         Instant now = Instant.ofEpochSecond(150);
-        try (AlarmIndex index = new HazelcastStateStore(members.get(0), "alarms").openAlarmIndex()) {
+        try (AlarmIndex index = new HazelcastStateStore(members.get(0), "alarms", HazelcastRegistryMap.DEFAULT_TIMEOUT)
+            .openAlarmIndex()) {
             assertThat(index.due(now)).toIterable().hasSize(2);
 
             for (int id = 2; id < 20; id++) {

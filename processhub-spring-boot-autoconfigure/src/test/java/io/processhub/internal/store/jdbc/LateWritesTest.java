@@ -177,7 +177,7 @@ class LateWritesTest {
 
         List<StoredMessage> pending = messages.list(StoredMessage.Status.PENDING, null, 5).messages();
         messages.requestInterrupts(pending);
-        assertThat(messages.discardAll(pending, 2)).isOne();
+        assertThat(messages.discardUnlocked(pending, 2).size()).isOne();
         assertThat(messages.findWithdrawn(List.of(message.runningCopy()))).containsEntry(message.id(), true);
         this.store.commitMessages(call.postpone().messages());
         this.store.commitMessages(call.fail(null, false, "interrupted").messages());
