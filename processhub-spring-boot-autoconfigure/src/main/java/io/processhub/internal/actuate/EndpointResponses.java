@@ -3,6 +3,7 @@ package io.processhub.internal.actuate;
 import java.util.function.Supplier;
 
 import io.processhub.ProcessHubException;
+import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
@@ -29,7 +30,7 @@ public final class EndpointResponses {
         catch (RejectedRequestException ex) {
             return problem(ex.status(), ex, ex.ended());
         }
-        catch (ProcessHubException ex) {
+        catch (ProcessHubException | NotStoredException ex) {
             return problem(RejectedRequestException.UNAVAILABLE, ex, null);
         }
         catch (IllegalArgumentException ex) {

@@ -15,7 +15,6 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.MemberId;
-import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubOperations;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
@@ -141,7 +140,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             return done.join();
         }
         catch (CompletionException ex) {
-            throw (ex.getCause() instanceof ProcessHubException cause) ? cause : ex;
+            throw (ex.getCause() instanceof RuntimeException cause) ? cause : ex;
         }
     }
 

@@ -61,6 +61,9 @@ final class EntityEraser {
 
     private boolean dryRun;
 
+    /** Names the entity that was last found active, as a part of a sentence. */
+    String example = "";
+
     EntityEraser(ErasureScope scope, @Nullable ErasureStore store, ErasureHost host, EntityMaintenance maintenance) {
         this.scope = scope;
         this.store = store;
@@ -195,6 +198,7 @@ final class EntityEraser {
             this.host.requireChanges();
             pass.add(page.size());
             this.called.addAll(page);
+            this.example = " (last active entity: '" + page.getLast() + "')";
             long begin = Time.nanos();
             delete(page, pass);
             // Ending an instance takes about as many round trips as deleting its state.
@@ -241,6 +245,7 @@ final class EntityEraser {
     private void eraseRows(ErasureStore rows, ChildKey entity, Pass pass) {
         List<EntityRow> found = limited(() -> rows.findEntity(entity));
         if (found.isEmpty() && !this.dryRun) {
+            this.host.requireChanges();
             // An earlier version does not name the owners of keys.
             limited(() -> {
                 rows.deleteKeys(entity);
@@ -253,7 +258,6 @@ final class EntityEraser {
     private void eraseRows(ErasureStore rows, String prefix, Pass pass) {
         List<EntityRow> page = List.of();
         do {
-            this.host.requireChanges();
             EntityRow after = page.isEmpty() ? null : page.getLast();
             page = limited(() -> rows.readEntities(prefix, after, PAGE.get()));
             deleteRows(rows, page, pass);
@@ -275,6 +279,8 @@ final class EntityEraser {
                 .count();
             return;
         }
+        // This follows the read, because the member may have been frozen before it.
+        this.host.requireChanges();
         pass.add(selected.size());
         Set<ChildKey> active = this.host
             .findActive(selected.stream().map(EntityRow::key).filter(EntityKeys::isEntity).toList());

@@ -112,7 +112,7 @@ public final class Erasure {
         boolean complete = this.selector.group() != null;
         for (int searches = 0; !complete; searches++) {
             if (searches == MAX_FINAL_SEARCHES) {
-                throw incomplete(this.selector, null);
+                throw stalled(null);
             }
             awaitOpenCommits();
             complete = requests.whileHolding(this.selector, this::runFinalSearch);
@@ -179,7 +179,7 @@ public final class Erasure {
                 stalled = 0;
             }
             else if (++stalled >= MIN_STALLED_PASSES && Time.since(progressedAt).compareTo(STALL_TIMEOUT) > 0) {
-                throw incomplete(this.selector, pass.failure());
+                throw stalled(pass.failure());
             }
             pause(this.selector);
         }
@@ -216,6 +216,9 @@ public final class Erasure {
      * call or message can store selected data.
      */
     Pass runPass(ErasureRequests.Exchange workers, Duration wait) {
+        if (this.host.hasRejoined()) {
+            throw incomplete(this.selector, new ProcessHubException("This member was removed from the cluster."));
+        }
         Pass pass = new Pass();
         try {
             awaitWork(workers, wait, pass);
@@ -266,11 +269,16 @@ public final class Erasure {
         }
     }
 
-    static ProcessHubException incomplete(ErasureSelector selector, @Nullable Throwable cause) {
+    private ProcessHubException stalled(@Nullable Throwable failure) {
+        return incomplete(this.selector,
+                (failure != null) ? failure : new ProcessHubException("Either new calls or messages keep arriving"
+                        + this.entities.example
+                        + ", or a transaction has locked some rows. Stop that traffic first, including reads."));
+    }
+
+    static ProcessHubException incomplete(ErasureSelector selector, Throwable cause) {
         String text = "The erasure of " + selector + " is incomplete, and has to be repeated: ";
-        return (cause != null) ? new ProcessHubException(text + FailureText.withRoot(cause), cause)
-                : new ProcessHubException(text + "new calls or messages keep arriving, or a transaction has locked"
-                        + " some rows. Stop that traffic first.");
+        return new ProcessHubException(text + FailureText.withRoot(cause), cause);
     }
 
 }

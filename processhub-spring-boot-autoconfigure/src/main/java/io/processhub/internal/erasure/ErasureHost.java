@@ -17,6 +17,13 @@ public interface ErasureHost {
     /** Throw unless this member may change the hub's data now. */
     void requireChanges();
 
+    /**
+     * Return whether this member was removed from the cluster during the erasure. Another
+     * member may have completed the erasure since, and the application may have stored
+     * new data.
+     */
+    boolean hasRejoined();
+
     /** Return the node of this member, without blocking. */
     String node();
 

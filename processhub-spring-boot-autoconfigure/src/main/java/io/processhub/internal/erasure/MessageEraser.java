@@ -123,6 +123,7 @@ final class MessageEraser {
                 compensating.add(row);
             }
         }
+        this.host.requireChanges();
         pass.add(selected.size() + compensating.size());
         count(this.store.removeCompensations(compensating));
         if (!selected.isEmpty()) {

@@ -178,7 +178,7 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
         private void invoke(ProcessHubEvent event, CompletableFuture<Boolean> ended) {
             Thread thread = Thread.currentThread();
             var _ = ended.orTimeout(Hooks.this.limit.toNanos(), TimeUnit.NANOSECONDS).exceptionallyAsync((_) -> {
-                fail(event, "took longer than " + Hooks.this.limit + " and is interrupted", null);
+                fail(event, "took longer than " + Hooks.this.limit.toMillis() + " ms and is interrupted", null);
                 thread.interrupt();
                 return false;
             }, this.threads::start);

@@ -13,6 +13,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Member;
+import io.processhub.ProcessHubException;
 import io.processhub.internal.erasure.ErasureHost;
 import io.processhub.internal.mailbox.HubCommand;
 import io.processhub.internal.message.ErasedMessages;
@@ -25,8 +26,13 @@ import io.processhub.internal.runtime.WorkKind;
 import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.type.ChildTypes;
 
-/** Connects an erasure to the parts of a running member. */
-record ErasingMember(HubRun run, ChildTypes types, Cluster cluster, StatementLimit statements) implements ErasureHost {
+/**
+ * Connects an erasure to the parts of a running member.
+ *
+ * @param firstNode the member's node when the erasure began, or an empty text
+ */
+record ErasingMember(HubRun run, ChildTypes types, Cluster cluster, StatementLimit statements,
+        String firstNode) implements ErasureHost {
 
     private static final WorkKind ERASURE = WorkKind.of("erasure", 4, 50);
 
@@ -37,6 +43,18 @@ record ErasingMember(HubRun run, ChildTypes types, Cluster cluster, StatementLim
     public void requireChanges() {
         this.run.gate().requireChanges();
         this.run.awaitTrustedDatabase();
+        if (this.run.member().lease().isExpired() || hasRejoined()) {
+            throw new ProcessHubException("This member has lost contact with the cluster.");
+        }
+    }
+
+    @Override
+    public boolean hasRejoined() {
+        return !this.firstNode.isEmpty() && !this.firstNode.equals(node());
+    }
+
+    ErasingMember forNewErasure() {
+        return new ErasingMember(this.run, this.types, this.cluster, this.statements, node());
     }
 
     @Override
@@ -102,12 +120,12 @@ record ErasingMember(HubRun run, ChildTypes types, Cluster cluster, StatementLim
 
     @Override
     public CompletableFuture<?> delete(ChildKey entity) {
-        return this.run.member()
-            .background()
-            .submit(ERASURE, EntityKeys.type(entity),
-                    () -> this.run.calls()
-                        .call(entity, HubCommand.DELETE.signature(void.class), new Object[0], DELETE_TIMEOUT)
-                        .thenApply((_) -> true));
+        return this.run.member().background().submit(ERASURE, EntityKeys.type(entity), () -> {
+            requireChanges();
+            return this.run.calls()
+                .call(entity, HubCommand.DELETE.signature(void.class), new Object[0], DELETE_TIMEOUT)
+                .thenApply((_) -> true);
+        });
     }
 
     @Override

@@ -63,7 +63,7 @@ final class Erasures {
         this.run = run;
         this.setup = setup;
         this.entities = entities;
-        this.host = new ErasingMember(run, setup.types(), setup.cluster(), new StatementLimit());
+        this.host = new ErasingMember(run, setup.types(), setup.cluster(), new StatementLimit(), "");
         this.requests = new ErasureRequests(setup.cluster(), this.host);
     }
 
@@ -103,7 +103,7 @@ final class Erasures {
     }
 
     private CompletableFuture<ErasureResult> runHere(ErasureSelector selector, Step step) {
-        Erasure erasure = new Erasure(selector, this.host,
+        Erasure erasure = new Erasure(selector, this.host.forNewErasure(),
                 new EntityMaintenance(this.setup.states(), this.setup.types()));
         return CompletableFuture.supplyAsync((step == Step.RUN) ? () -> erasure.run(this.requests) : erasure::preview,
                 THREADS);

@@ -222,7 +222,7 @@ public final class StateCodec {
             byte[] bytes = json.keepUnknownFields(stored, reading, next, type, deleted);
             if (!deleted.isEmpty()) {
                 this.deletions.warn(List.of(type, Set.copyOf(deleted.values())),
-                        "Child {} replaces or removes {} objects with fields that this release does not have. The write"
+                        "Child {} replaces or removes objects with fields that this release does not have ({} in all). The write"
                                 + " deletes those fields, including {}. An object keeps them if its property 'id' is unchanged.",
                         key, deleted.size(), deleted.entrySet().stream().limit(10).toList());
             }

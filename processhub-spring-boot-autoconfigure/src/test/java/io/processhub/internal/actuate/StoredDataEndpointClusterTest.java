@@ -426,6 +426,20 @@ class StoredDataEndpointClusterTest {
         this.showing.hub().cancelMessage("@entity/durable/previewed-1", "kept");
     }
 
+    @Test
+    void dryRunNamesAFailureOfTheDatabase() {
+        JdbcTemplate database = this.showing.context().getBean(JdbcTemplate.class);
+        database.execute("alter table PROCESSHUB_MESSAGE rename to UNAVAILABLE");
+        try {
+            Response response = post("erase", Map.of("group", "any", "dryRun", "true"));
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.text()).contains("PROCESSHUB_MESSAGE");
+        }
+        finally {
+            database.execute("alter table UNAVAILABLE rename to PROCESSHUB_MESSAGE");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = { "id", "prefix" })
     void erasureRejectsTheChildIdOfAnEntity(String field) {

@@ -24,12 +24,14 @@ import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.AccountCluster;
 import io.processhub.support.H2Databases;
 import io.processhub.support.SmallSizes;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import io.processhub.test.ClusterTestKit;
+import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -177,6 +179,47 @@ class ErasureClusterTest {
             await().until(() -> cluster.hub().members().size() == 1 && cluster.hub().quorum().held());
             assertThatThrownBy(() -> get(cluster.hub().erase(ErasureSelector.ofPrefix(TENANT))))
                 .hasStackTraceContaining("does not end its transactions");
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void erasureEndsWhenItsMemberIsEvicted() {
+        try (TestDatabase database = TestDatabase.postgres();
+                AccountCluster cluster = new AccountCluster(database.url(), List.of(Chats.class), DATABASE_QUORUM)) {
+            TestMember evicted = cluster.kit().join();
+            await().until(() -> cluster.hub().quorum().required() == 3 && evicted.hub().quorum().held());
+            CompletableFuture<Duration> waiting = new CompletableFuture<>();
+            CompletableFuture<Boolean> rejoined = new CompletableFuture<>();
+            try (FinalSearch _ = new FinalSearch((wait) -> {
+                waiting.complete(wait);
+                get(rejoined);
+            })) {
+                CompletableFuture<ErasureResult> erasure = evicted.hub().erase(ErasureSelector.ofPrefix(TENANT));
+                get(waiting);
+                cluster.kit().split(evicted);
+                await().until(() -> !evicted.hub().quorum().held());
+                chat(cluster.hub(), TENANT + "returned").write("first");
+                cluster.kit().heal();
+                await().until(() -> evicted.hub().quorum().held());
+                rejoined.complete(true);
+
+                assertThatThrownBy(() -> get(erasure)).hasStackTraceContaining("removed from the cluster");
+            }
+            assertThat(chat(cluster.hub(), TENANT + "returned").write("second").writes()).isEqualTo(2);
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void failureNamesAnEntityThatKeepsBeingCalled() {
+        try (AccountCluster cluster = new AccountCluster(H2Databases.url(), List.of(Chats.class));
+                FinalSearch _ = new FinalSearch((wait) -> {
+                    chat(cluster.hub(), TENANT + "busy").write("again");
+                    Time.advance(wait);
+                })) {
+            assertThatThrownBy(() -> get(cluster.hub().erase(ErasureSelector.ofPrefix(TENANT))))
+                .hasStackTraceContaining(TENANT + "busy");
         }
     }
 

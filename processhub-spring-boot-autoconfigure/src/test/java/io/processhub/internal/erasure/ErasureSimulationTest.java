@@ -191,6 +191,19 @@ class ErasureSimulationTest {
         assertThat(run.rows).isEmpty();
     }
 
+    @Test
+    void erasureOfAnEvictedMemberSparesLaterData() {
+        Run run = new Run(Seeds.one());
+        run.duringSearch = () -> {
+            run.rejoined = true;
+            run.send(CHAT.value(), "other");
+        };
+
+        assertThatThrownBy(() -> run.eraseEntities(ERASED_CHAT)).hasMessageContaining("removed from the cluster");
+
+        assertThat(run.rows).hasSize(1);
+    }
+
     private static boolean completes(Erasure erasure, ErasureRequests.Exchange exchange) {
         return IntStream.range(0, 5).anyMatch((_) -> erasure.runPass(exchange, Duration.ZERO).isClean());
     }
@@ -243,6 +256,7 @@ class ErasureSimulationTest {
             case "findActive" -> Set.of();
             case "texts" -> SharedTexts.local();
             case "node" -> "eraser";
+            case "hasRejoined" -> this.rejoined;
             case "messages" -> SteppedTurn.ignoringIncidents();
             case "announceWithdrawals" -> true;
             default -> throw new AssertionError(method);
@@ -276,6 +290,8 @@ class ErasureSimulationTest {
         private int numbers;
 
         private boolean completed;
+
+        private boolean rejoined;
 
         Run(long seed) {
             this.seed = seed;
