@@ -10,6 +10,7 @@ import javax.sql.DataSource;
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.store.jdbc.JdbcArbiter;
+import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import org.h2.jdbcx.JdbcConnectionPool;
 
 /** Creates H2 databases for tests. */
@@ -35,7 +36,7 @@ public final class H2Databases {
         DataSource database = inMemory();
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
         tables.createForArbiter(database);
-        return () -> new JdbcArbiter(database, tables, hubId, Duration.ofSeconds(1));
+        return () -> new JdbcArbiter(database, PrimaryServer.of(database), tables, hubId, Duration.ofSeconds(1), false);
     }
 
     /** Create a file-based database in the given directory. */

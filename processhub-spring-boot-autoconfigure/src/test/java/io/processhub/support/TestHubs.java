@@ -226,8 +226,8 @@ public class TestHubs implements AutoCloseable {
             this.workers = workers;
             this.pause = new MemberPause(id);
             Parts parts = customize(new Parts(new HazelcastCluster(instance, id),
-                    new HazelcastRegistryMap(instance, id, HazelcastRegistryMap.DEFAULT_TIMEOUT),
-                    new HazelcastStateStore(instance, id, HazelcastRegistryMap.DEFAULT_TIMEOUT),
+                    new HazelcastRegistryMap(instance, id, HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO),
+                    new HazelcastStateStore(instance, id, HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO),
                     new Listener(this.events, TestHubs.this.recordRegistryEvents)), this.pause);
             this.hub = new LocalHub(TestHubs.this.settings, 1, Map.of(), Member.Application.UNKNOWN, parts.cluster(),
                     parts.map(), TestHubs.this.states.apply(parts.store()), workers, guard, TestHubs.this.arbiter.get(),

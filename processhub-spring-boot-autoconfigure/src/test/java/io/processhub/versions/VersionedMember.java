@@ -99,7 +99,8 @@ public final class VersionedMember implements UnaryOperator<String>, AutoCloseab
     private String command(String kind, String child) {
         RegistryCommand command = (RegistryCommand) make(RegistryCommand.class, kind, ChildKey.of(child));
         try {
-            new HazelcastRegistryMap(hazelcast(), hubId(), HazelcastRegistryMap.DEFAULT_TIMEOUT).apply(List.of(command))
+            new HazelcastRegistryMap(hazelcast(), hubId(), HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO)
+                .apply(List.of(command))
                 .toCompletableFuture()
                 .join();
             return "";

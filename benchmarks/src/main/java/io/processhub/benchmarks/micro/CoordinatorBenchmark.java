@@ -9,6 +9,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.benchmarks.simulation.PlainCluster;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Ending;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;
@@ -49,10 +50,11 @@ public class CoordinatorBenchmark {
     @Benchmark
     @OperationsPerInvocation(CHILDREN)
     public void startAndStop() {
-        this.cluster.tell(new CoordinatorInput.Start(++this.requests, this.specs, List.of(), true, TIMEOUT));
-        this.cluster.settle();
         this.cluster.tell(
-                new CoordinatorInput.Stop(++this.requests, this.specs.stream().map(ChildSpec::key).toList(), TIMEOUT));
+                new CoordinatorInput.Start(++this.requests, this.specs, List.of(), true, TIMEOUT, false, false, false));
+        this.cluster.settle();
+        this.cluster.tell(new CoordinatorInput.Stop(++this.requests, this.specs.stream().map(ChildSpec::key).toList(),
+                TIMEOUT, Ending.BY_APPLICATION));
         this.cluster.settle();
     }
 

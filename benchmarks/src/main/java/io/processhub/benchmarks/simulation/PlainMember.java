@@ -13,6 +13,7 @@ import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.migration.ColdSwap;
 import io.processhub.partition.Divergence;
@@ -74,7 +75,7 @@ final class PlainMember {
         List<CoordinatorInput> signals = this.inbox;
         this.inbox = new ArrayList<>();
         long began = System.nanoTime();
-        List<Effect> effects = this.coordinator.on(signals, now);
+        List<Effect> effects = this.coordinator.on(signals, now, Outbox.BATCH.get());
         long took = System.nanoTime() - began;
         this.stats = this.stats.and(new Stats(0, 0, took, took));
         effects.forEach(this::perform);

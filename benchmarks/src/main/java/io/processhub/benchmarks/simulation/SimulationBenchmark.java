@@ -51,7 +51,7 @@ public final class SimulationBenchmark {
         cluster.run(LONG_ENOUGH);
         cluster.stats();
         note.accept("idle for 10 s");
-        cluster.tell(new CoordinatorInput.Start(1, specs, List.of(), true, LONG_ENOUGH));
+        cluster.tell(new CoordinatorInput.Start(1, specs, List.of(), true, LONG_ENOUGH, false, false, false));
         note.accept("start of all children");
         cluster.join(1);
         note.accept("join of one member");

@@ -21,7 +21,6 @@ import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.StallStep;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.quorum.QuorumStatus;
@@ -78,16 +77,10 @@ public final class HubCoordinator {
     }
 
     /**
-     * Process the inputs in order and return the actions to execute. Decisions are made
-     * once, after the last input, so that the resulting work is batched.
-     */
-    public List<Effect> on(List<CoordinatorInput> signals, Instant now) {
-        return on(signals, now, Outbox.BATCH.get());
-    }
-
-    /**
-     * Process the inputs, and reconcile at most the given number of children. The actions
-     * include {@link Effect.ContinueWork} if more remain.
+     * Process the inputs in order, and then reconcile at most the given number of
+     * children. Decisions are made once, after the last input, so that the resulting work
+     * is batched. The returned actions include {@link Effect.ContinueWork} if more
+     * remain.
      */
     public List<Effect> on(List<CoordinatorInput> signals, Instant now, int limit) {
         this.member.setNow(now);

@@ -71,10 +71,6 @@ public sealed interface CoordinatorInput {
             errors = List.copyOf(errors);
         }
 
-        public Start(long request, List<ChildSpec> specs, List<ChildError> errors, boolean checkExisting,
-                Duration timeout) {
-            this(request, specs, errors, checkExisting, timeout, false, false, false);
-        }
     }
 
     /**
@@ -98,10 +94,6 @@ public sealed interface CoordinatorInput {
 
         public Stop {
             keys = List.copyOf(keys);
-        }
-
-        public Stop(long request, List<ChildKey> keys, Duration timeout) {
-            this(request, keys, timeout, Ending.BY_APPLICATION);
         }
 
     }

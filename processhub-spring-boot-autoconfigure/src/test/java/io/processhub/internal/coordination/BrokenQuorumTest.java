@@ -17,6 +17,7 @@ import io.processhub.coordination.LeaseSettings;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.migration.ColdSwap;
 import io.processhub.redundancy.Singularity;
@@ -81,7 +82,7 @@ class BrokenQuorumTest {
         while (this.now.isBefore(end)) {
             this.now = this.now.plusMillis(50);
             this.coming.add(new CoordinatorInput.Tick());
-            List<Effect> effects = this.coordinator.on(List.copyOf(this.coming), this.now);
+            List<Effect> effects = this.coordinator.on(List.copyOf(this.coming), this.now, Outbox.BATCH.get());
             this.coming.clear();
             for (Effect effect : effects) {
                 if (effect instanceof Effect.Send send && send.node().equals(SELF.node())) {
@@ -101,7 +102,8 @@ class BrokenQuorumTest {
     void startBeforeTheFirstQuorumCompletesEvenIfTheStrategyThrows() {
         ChildSpec child = CoordinatorHarness.spec(0);
         this.strategy.broken = true;
-        this.coming.add(new CoordinatorInput.Start(1, List.of(child), List.of(), true, Duration.ofSeconds(2)));
+        this.coming.add(new CoordinatorInput.Start(1, List.of(child), List.of(), true, Duration.ofSeconds(2), false,
+                false, false));
         pass(Duration.ofSeconds(3));
         assertThat(this.reports).isNotEmpty();
         assertThat(this.answers).singleElement()

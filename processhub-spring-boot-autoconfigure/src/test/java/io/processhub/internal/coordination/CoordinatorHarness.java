@@ -30,6 +30,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.protocol.StallStep;
 import io.processhub.internal.registry.RegistryView;
@@ -211,7 +212,7 @@ public final class CoordinatorHarness {
     }
 
     void receive(CoordinatorInput... signals) {
-        List<Effect> results = this.coordinator.on(List.of(signals), this.now);
+        List<Effect> results = this.coordinator.on(List.of(signals), this.now, Outbox.BATCH.get());
         this.effects.addAll(results);
         CoordinatorInput[] idle = results.stream()
             .flatMap((effect) -> (effect instanceof Effect.AwaitWork await && !this.busy.contains(await.key()))

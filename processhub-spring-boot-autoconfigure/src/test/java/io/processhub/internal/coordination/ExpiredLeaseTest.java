@@ -35,7 +35,8 @@ class ExpiredLeaseTest {
     void childReleasedForANewerVoterSetIsFencedBeforeTheLeaseIsRenewed() {
         ChildSpec child = CoordinatorHarness.spec(0);
         pass(200);
-        this.one.receive(new CoordinatorInput.Start(1, List.of(child), List.of(), true, Duration.ofSeconds(5)));
+        this.one.receive(new CoordinatorInput.Start(1, List.of(child), List.of(), true, Duration.ofSeconds(5), false,
+                false, false));
         pass(20);
         assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
         this.one.receive(new CoordinatorInput.ResetClusterSize(1));
@@ -59,8 +60,8 @@ class ExpiredLeaseTest {
     @Test
     void manyChildrenAreGrantedAndStoppedInPartsThatDoNotDelayVotes() {
         pass(200);
-        this.one.receive(
-                new CoordinatorInput.Start(1, CoordinatorHarness.specs(6000), List.of(), true, Duration.ofSeconds(5)));
+        this.one.receive(new CoordinatorInput.Start(1, CoordinatorHarness.specs(6000), List.of(), true,
+                Duration.ofSeconds(5), false, false, false));
         for (int i = 0; i < 40; i++) {
             pass(1);
             assertThat(this.one.sent(CoordinatorHarness.A, VotingMessage.GrantRequest.class)
@@ -86,8 +87,8 @@ class ExpiredLeaseTest {
     @Test
     void childrenRestartedAfterQuorumReturnsAreLoggedTogether() {
         pass(200);
-        this.one.receive(
-                new CoordinatorInput.Start(1, CoordinatorHarness.specs(3), List.of(), true, Duration.ofSeconds(5)));
+        this.one.receive(new CoordinatorInput.Start(1, CoordinatorHarness.specs(3), List.of(), true,
+                Duration.ofSeconds(5), false, false, false));
         pass(20);
         for (int i = 0; i < 300; i++) {
             // No voter confirms the lease.
@@ -106,8 +107,8 @@ class ExpiredLeaseTest {
     @Test
     void startsThatFailForLackOfQuorumAreRejectedInKeyOrder() {
         pass(200);
-        this.one.receive(
-                new CoordinatorInput.Start(1, CoordinatorHarness.specs(20), List.of(), true, Duration.ofSeconds(30)));
+        this.one.receive(new CoordinatorInput.Start(1, CoordinatorHarness.specs(20), List.of(), true,
+                Duration.ofSeconds(30), false, false, false));
         this.one.sent(CoordinatorHarness.A, Message.StartChildren.class).forEach(this.one::receive);
         for (int i = 0; i < 300; i++) {
             // No voter confirms the lease.

@@ -11,6 +11,7 @@ import io.processhub.coordination.LeaseSettings;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.migration.ColdSwap;
@@ -43,7 +44,7 @@ class FirstSequenceTest {
      */
     private List<CoordinatorInput> hear(List<CoordinatorInput> signals, Instant now) {
         List<CoordinatorInput> next = new ArrayList<>();
-        for (Effect effect : this.coordinator.on(signals, now)) {
+        for (Effect effect : this.coordinator.on(signals, now, Outbox.BATCH.get())) {
             if (effect instanceof Effect.Send send && send.node().equals(A.node())) {
                 next.add(new CoordinatorInput.Received(send.message()));
                 if (send.message() instanceof VotingMessage.LeaseRequest request) {

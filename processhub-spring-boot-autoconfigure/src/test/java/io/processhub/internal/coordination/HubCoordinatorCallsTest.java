@@ -14,6 +14,7 @@ import io.processhub.Role;
 import io.processhub.StartResult;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.Message;
 import io.processhub.redundancy.Replication;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,7 @@ class HubCoordinatorCallsTest {
     @Test
     void aStartGoesToEachOwnerInOneMessage() {
         CoordinatorHarness one = CoordinatorHarness.withB();
-        one.receive(new CoordinatorInput.Start(1, specs(1000), List.of(), true, TIMEOUT));
+        one.receive(new CoordinatorInput.Start(1, specs(1000), List.of(), true, TIMEOUT, false, false, false));
         assertThat(one.sent(B, Message.StartChildren.class)).containsExactly(
                 new Message.StartChildren(A.node(), 1, ownedBy(B, 1000, A, B), 0, false, false, 0, TIMEOUT.toMillis()));
         assertThat(one.sent(A, Message.StartChildren.class)).containsExactly(
@@ -54,7 +55,7 @@ class HubCoordinatorCallsTest {
     @Test
     void startCompletesInRequestOrderOnceAllOwnersHaveResponded() {
         CoordinatorHarness one = CoordinatorHarness.withB();
-        one.receive(new CoordinatorInput.Start(1, specs(100), List.of(), true, TIMEOUT));
+        one.receive(new CoordinatorInput.Start(1, specs(100), List.of(), true, TIMEOUT, false, false, false));
         one.deliverOwn();
         one.completeMapCalls();
         one.deliverOwn();
@@ -97,7 +98,8 @@ class HubCoordinatorCallsTest {
     @Test
     void resentStartIsNotForwardedToTheMemberThatHasLeft() {
         CoordinatorHarness caller = CoordinatorHarness.withB();
-        caller.receive(new CoordinatorInput.Start(1, ownedBy(B, 10, A, B), List.of(), false, TIMEOUT));
+        caller.receive(
+                new CoordinatorInput.Start(1, ownedBy(B, 10, A, B), List.of(), false, TIMEOUT, false, false, false));
         caller.nodes(A);
         CoordinatorHarness unaware = CoordinatorHarness.withB();
         unaware.receive(caller.sent(A, Message.StartChildren.class).getFirst());
@@ -118,7 +120,7 @@ class HubCoordinatorCallsTest {
     void thousandStartsNeedOneMapCallAndOneResponse() {
         CoordinatorHarness one = CoordinatorHarness.alone();
         one.takeAll();
-        one.receive(new CoordinatorInput.Start(1, specs(1000), List.of(), true, TIMEOUT));
+        one.receive(new CoordinatorInput.Start(1, specs(1000), List.of(), true, TIMEOUT, false, false, false));
         one.deliverOwn();
         assertThat(one.completeMapCalls()).hasSize(1);
         List<Effect.StartChild> starts = one.take(Effect.StartChild.class);
@@ -136,7 +138,7 @@ class HubCoordinatorCallsTest {
     @Test
     void manyStartsGoInBatches() {
         CoordinatorHarness one = CoordinatorHarness.alone();
-        one.receive(new CoordinatorInput.Start(1, specs(12_000), List.of(), true, TIMEOUT));
+        one.receive(new CoordinatorInput.Start(1, specs(12_000), List.of(), true, TIMEOUT, false, false, false));
         one.deliverOwn();
         int calls = 0;
         int commands = 0;
@@ -155,7 +157,7 @@ class HubCoordinatorCallsTest {
     void startTimeoutReportsAnErrorPerChildThatNamesTheMember() {
         CoordinatorHarness one = CoordinatorHarness.withB();
         List<ChildSpec> ofB = ownedBy(B, 20, A, B);
-        one.receive(new CoordinatorInput.Start(1, ofB, List.of(), true, TIMEOUT));
+        one.receive(new CoordinatorInput.Start(1, ofB, List.of(), true, TIMEOUT, false, false, false));
         one.tickAfter(TIMEOUT);
         assertThat(one.take(Effect.CompleteStart.class)).singleElement()
             .satisfies((complete) -> assertThat(complete.result().errors()).containsExactlyElementsOf(keys(ofB).stream()
@@ -166,7 +168,7 @@ class HubCoordinatorCallsTest {
     private static CoordinatorHarness withTwoReplicas() {
         CoordinatorHarness one = CoordinatorHarness.withB(
                 new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
-        one.receive(new CoordinatorInput.Start(1, List.of(CHILD), List.of(), true, TIMEOUT));
+        one.receive(new CoordinatorInput.Start(1, List.of(CHILD), List.of(), true, TIMEOUT, false, false, false));
         one.receive(new Message.StartResponse(1, Map.of(CHILD.key(), FIRST), List.of()));
         assertThat(one.take(Effect.CompleteStart.class)).as("the second replica is pending").isEmpty();
         return one;
@@ -223,7 +225,7 @@ class HubCoordinatorCallsTest {
     @Test
     void existingChildFailsTheWholeStart() {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
-        one.receive(new CoordinatorInput.Start(1, specs(3), List.of(), true, TIMEOUT));
+        one.receive(new CoordinatorInput.Start(1, specs(3), List.of(), true, TIMEOUT, false, false, false));
         one.completeMapCalls();
         assertThat(one.take(Effect.CompleteStart.class)).singleElement()
             .satisfies((complete) -> assertThat(complete.result().errors())
@@ -236,7 +238,7 @@ class HubCoordinatorCallsTest {
         CoordinatorHarness one = CoordinatorHarness.withB();
         one.runsOn(B, 1);
         one.inMap(new ChildRecord(CHILD, 10, 3, List.of(), 7, one.now().toEpochMilli()));
-        one.receive(new CoordinatorInput.Start(1, specs(1), List.of(), true, TIMEOUT));
+        one.receive(new CoordinatorInput.Start(1, specs(1), List.of(), true, TIMEOUT, false, false, false));
         one.completeMapCalls();
         assertThat(one.take(Effect.CompleteStart.class)).isEmpty();
         assertThat(List.of(A, B)).flatMap((member) -> one.sent(member, Message.StartChildren.class)).hasSize(1);
@@ -245,7 +247,7 @@ class HubCoordinatorCallsTest {
     @Test
     void viewRejectsAStartIfTheMapDoesNotRespond() {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
-        one.receive(new CoordinatorInput.Start(1, specs(1), List.of(), true, TIMEOUT));
+        one.receive(new CoordinatorInput.Start(1, specs(1), List.of(), true, TIMEOUT, false, false, false));
         one.tickAfter(TIMEOUT.dividedBy(2));
         assertThat(one.take(Effect.CompleteStart.class)).flatMap((complete) -> complete.result().errors())
             .singleElement()
@@ -267,7 +269,8 @@ class HubCoordinatorCallsTest {
     @Test
     void stopCompletesWhenTheChildHasExited() {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 2);
-        one.receive(new CoordinatorInput.Stop(1, List.of(CHILD.key(), ChildKey.of("nobody")), TIMEOUT));
+        one.receive(new CoordinatorInput.Stop(1, List.of(CHILD.key(), ChildKey.of("nobody")), TIMEOUT,
+                Ending.BY_APPLICATION));
         one.completeMapCalls();
         assertThat(one.take(Effect.CompleteStop.class)).as("it still runs").isEmpty();
         assertThat(one.endStopped()).extracting(Effect.StopChild::key).containsExactly(CHILD.key());
@@ -285,7 +288,7 @@ class HubCoordinatorCallsTest {
         CoordinatorHarness one = CoordinatorHarness.alone();
         Claim claim = new Claim(A.id(), 10, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         one.receiveRecord(new ChildRecord(CHILD.shutdown(Duration.ofMinutes(1)), 10, 1, List.of(claim), 7, 0));
-        one.receive(new CoordinatorInput.Stop(1, List.of(CHILD.key()), TIMEOUT));
+        one.receive(new CoordinatorInput.Stop(1, List.of(CHILD.key()), TIMEOUT, Ending.BY_APPLICATION));
         one.completeMapCalls();
         one.tickAfter(Duration.ofMinutes(1));
         assertThat(one.take(Effect.CompleteStop.class)).isEmpty();
@@ -300,7 +303,7 @@ class HubCoordinatorCallsTest {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         one.fails(CHILD, 10, 1);
         one.completeMapCalls();
-        one.receive(new CoordinatorInput.Stop(1, List.of(CHILD.key()), TIMEOUT));
+        one.receive(new CoordinatorInput.Stop(1, List.of(CHILD.key()), TIMEOUT, Ending.BY_APPLICATION));
         one.completeMapCalls();
         one.completeMapCalls();
         one.tickAfter(Duration.ofSeconds(1));

@@ -112,7 +112,8 @@ class HubCoordinatorTest {
         ChildRecord stopping = new ChildRecord(child, 10, 2, List.of(CoordinatorHarness.claim(B, 10, Role.ACTIVE)), 7,
                 stoppedAt);
         one.receiveRecord(stopping);
-        one.receive(new CoordinatorInput.Start(1, List.of(child), List.of(), true, Duration.ofSeconds(10)));
+        one.receive(new CoordinatorInput.Start(1, List.of(child), List.of(), true, Duration.ofSeconds(10), false, false,
+                false));
         one.deliverOwn();
         assertThat(one.completeMapCalls()).isEmpty();
 

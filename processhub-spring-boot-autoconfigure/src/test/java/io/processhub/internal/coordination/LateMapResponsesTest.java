@@ -24,8 +24,10 @@ import io.processhub.coordination.LeaseSettings;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.migration.ColdSwap;
@@ -61,7 +63,7 @@ class LateMapResponsesTest {
     private final List<Effect> effects = new ArrayList<>();
 
     private List<Effect> on(CoordinatorInput signal) {
-        List<Effect> happened = this.hub.on(List.of(signal), this.now);
+        List<Effect> happened = this.hub.on(List.of(signal), this.now, Outbox.BATCH.get());
         this.effects.addAll(happened);
         return happened;
     }
@@ -109,7 +111,7 @@ class LateMapResponsesTest {
     private Effect.CallMap stopChildOfOther(Duration timeout) {
         meet();
         on(new CoordinatorInput.Received(new Message.Records(List.of(row(5, 1, List.of(claim(this.other, 5)), 0)))));
-        return call(on(new CoordinatorInput.Stop(1, List.of(KEY), timeout)));
+        return call(on(new CoordinatorInput.Stop(1, List.of(KEY), timeout, Ending.BY_APPLICATION)));
     }
 
     private Effect.CallMap retryAfterTimeout(Effect.CallMap first) {
@@ -231,7 +233,8 @@ class LateMapResponsesTest {
         meet();
         ChildRecord stopped = row(5, 1, List.of(), this.now.toEpochMilli());
         on(new CoordinatorInput.Received(new Message.Records(List.of(stopped))));
-        Effect.CallMap first = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(30))));
+        Effect.CallMap first = call(
+                on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(30), Ending.BY_APPLICATION)));
         ChildRecord fresh = startedAgain();
         on(new CoordinatorInput.Received(new Message.Records(List.of(fresh))));
         Effect.CallMap second = retryAfterTimeout(first);

@@ -29,7 +29,8 @@ class LateStartsTest {
      * it.
      */
     private void start(long request) {
-        this.one.receive(new CoordinatorInput.Start(request, List.of(CHILD), List.of(), true, TIMEOUT));
+        this.one.receive(
+                new CoordinatorInput.Start(request, List.of(CHILD), List.of(), true, TIMEOUT, false, false, false));
     }
 
     @BeforeEach
@@ -116,7 +117,7 @@ class LateStartsTest {
         ChildSpec spec = CoordinatorHarness
             .ownedBy(CoordinatorHarness.B, 20, CoordinatorHarness.A, CoordinatorHarness.B)
             .getFirst();
-        two.receive(new CoordinatorInput.Start(1, List.of(spec), List.of(), true, TIMEOUT));
+        two.receive(new CoordinatorInput.Start(1, List.of(spec), List.of(), true, TIMEOUT, false, false, false));
         two.nodes(CoordinatorHarness.A);
         two.deliverOwn();
         two.take(Effect.CallMap.class)

@@ -25,6 +25,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.migration.ColdSwap;
 import io.processhub.partition.Divergence;
@@ -63,7 +64,7 @@ class RegistryBroadcasterTest {
     }
 
     private List<Effect> on(CoordinatorInput signal) {
-        return this.coordinator.on(List.of(signal), this.now);
+        return this.coordinator.on(List.of(signal), this.now, Outbox.BATCH.get());
     }
 
     private List<Effect> receive(Message message) {

@@ -17,6 +17,7 @@ import io.processhub.coordination.RecoverySettings;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -102,8 +103,8 @@ class RestoredChildrenTest {
 
     @Test
     void startRejectedByTheStoreFailsOnlyThatChild() {
-        this.one.receive(
-                new CoordinatorInput.Start(9, List.of(spec(0), spec(1)), List.of(), false, Duration.ofSeconds(10)));
+        this.one.receive(new CoordinatorInput.Start(9, List.of(spec(0), spec(1)), List.of(), false,
+                Duration.ofSeconds(10), false, false, false));
         this.one.deliverOwn();
         refuse(spec(0));
         this.one.deliverOwn();
@@ -118,7 +119,8 @@ class RestoredChildrenTest {
     @Test
     void stopRejectedByTheStoreLeavesTheChildRunning() {
         CoordinatorHarness running = CoordinatorHarness.running(this.one, 1);
-        running.receive(new CoordinatorInput.Stop(9, List.of(spec(0).key()), Duration.ofSeconds(10)));
+        running.receive(
+                new CoordinatorInput.Stop(9, List.of(spec(0).key()), Duration.ofSeconds(10), Ending.BY_APPLICATION));
         refuse(spec(0));
         StopResult result = running.take(Effect.CompleteStop.class).getFirst().result();
         assertThat(result.errors()).containsExactly(new ChildError.NotStored(spec(0).key(), "the disk is full"));

@@ -12,6 +12,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Ending;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -27,7 +28,7 @@ class RetriedRequestsTest {
     static Stream<CoordinatorInput> requests() {
         Duration timeout = Duration.ofSeconds(10);
         List<ChildKey> keys = List.of(CHILD.key());
-        return Stream.of(new CoordinatorInput.Stop(7, keys, timeout),
+        return Stream.of(new CoordinatorInput.Stop(7, keys, timeout, Ending.BY_APPLICATION),
                 new CoordinatorInput.SetPaused(7, keys, true, timeout),
                 new CoordinatorInput.SetPaused(7, keys, false, timeout),
                 new CoordinatorInput.Update(7, List.of(CHILD.args(new Json("1"))), List.of(), timeout));

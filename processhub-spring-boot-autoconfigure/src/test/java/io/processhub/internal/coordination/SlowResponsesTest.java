@@ -23,7 +23,7 @@ class SlowResponsesTest {
     private static final ChildSpec CHILD = CoordinatorHarness.spec(0);
 
     private static final CoordinatorInput START = new CoordinatorInput.Start(1, List.of(CHILD), List.of(), true,
-            Duration.ofMinutes(2));
+            Duration.ofMinutes(2), false, false, false);
 
     private final CoordinatorHarness one = CoordinatorHarness.alone();
 

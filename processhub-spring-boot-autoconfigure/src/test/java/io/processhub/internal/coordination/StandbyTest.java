@@ -11,6 +11,7 @@ import io.processhub.Member;
 import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -83,7 +84,8 @@ class StandbyTest {
         standBy();
         this.one.nodes(A);
         this.one.completeMapCalls();
-        this.one.receive(new CoordinatorInput.Stop(1, List.of(SPEC.key()), Duration.ofSeconds(10)));
+        this.one
+            .receive(new CoordinatorInput.Stop(1, List.of(SPEC.key()), Duration.ofSeconds(10), Ending.BY_APPLICATION));
         this.one.completeMapCalls();
         assertThat(this.one.endStopped()).containsExactly(new Effect.StopChild(SPEC.key(), 11, 1, true));
         this.one.completeMapCalls();

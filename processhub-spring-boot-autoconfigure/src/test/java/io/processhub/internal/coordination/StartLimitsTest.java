@@ -13,6 +13,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.StallStep;
@@ -76,7 +77,8 @@ class StartLimitsTest {
         assign(OWN.get(1), null);
         // An assigned child counts as having moved here, and goes first.
         assign(CHILD, null);
-        this.one.receive(new CoordinatorInput.Stop(1, List.of(CHILD.key()), Duration.ofSeconds(10)));
+        this.one
+            .receive(new CoordinatorInput.Stop(1, List.of(CHILD.key()), Duration.ofSeconds(10), Ending.BY_APPLICATION));
         pass(3);
         assertThat(this.one.take(Effect.CompleteStop.class)).hasSize(1);
         assertThat(permit(1)).extracting(Effect.StartChild::spec).containsExactly(OWN.get(1));

@@ -22,6 +22,7 @@ import io.processhub.distribution.ConsistentHashing;
 import io.processhub.distribution.LoadBalancer;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -141,7 +142,7 @@ class TransientFaultsTest {
         ChildRecord row = requireNonNull(create.commands().getFirst().apply(null));
         one.inMap(row);
         one.receive(new CoordinatorInput.MapResponse(create.call(), List.of(row)),
-                new CoordinatorInput.Stop(1, List.of(OURS.key()), Duration.ofSeconds(10)));
+                new CoordinatorInput.Stop(1, List.of(OURS.key()), Duration.ofSeconds(10), Ending.BY_APPLICATION));
         while (!one.completeMapCalls().isEmpty()) {
             one.tickAfter(Duration.ofMillis(1));
         }

@@ -116,7 +116,7 @@ class CheckpointClusterTest {
     /** Return each child's count as currently saved in the store. */
     private static List<Long> counts(TestMember member, List<String> keys) throws Exception {
         HazelcastStateStore store = new HazelcastStateStore(member.instance, "test",
-                HazelcastRegistryMap.DEFAULT_TIMEOUT);
+                HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO);
         List<Long> counts = new ArrayList<>();
         for (String key : keys) {
             byte[] bytes = get(store.open(new StateClaim(ChildKey.of(key), 0, 0))).bytes();
@@ -142,7 +142,8 @@ class CheckpointClusterTest {
         ChildRecord row = member.template.find(key).orElseThrow();
         ChildContext<?> zombie = running(member, key);
         assertThat(zombie.isActive()).isTrue();
-        StateStore store = new HazelcastStateStore(member.instance, "test", HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        StateStore store = new HazelcastStateStore(member.instance, "test", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
         StoredState taken = get(store.open(new StateClaim(row.key(), row.startId(), row.epoch() + 1))).state();
         assertThat(taken.bytes()).isNotNull();
         zombie.checkpoint(new Tally.Count(2, null));
@@ -157,7 +158,8 @@ class CheckpointClusterTest {
         TestMember member = this.hubs.join(this.behavior);
         TallyApi tally = startAndCheckpointOne(member, "z");
         ChildRecord row = awaitAllWritten(member, "z");
-        StateStore store = new HazelcastStateStore(member.instance, "test", HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        StateStore store = new HazelcastStateStore(member.instance, "test", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
         StateClaim forgotten = new StateClaim(row.key(), row.startId(), row.epoch() + 5_000);
         get(store.open(forgotten));
         failAll(member);
@@ -183,7 +185,8 @@ class CheckpointClusterTest {
     @Test
     void leftoverStateOfEarlierStartIsNotInherited() throws Exception {
         TestMember member = this.hubs.join(this.behavior);
-        StateStore store = new HazelcastStateStore(member.instance, "test", HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        StateStore store = new HazelcastStateStore(member.instance, "test", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
         get(store.save(new StateClaim(ChildKey.of("s"), 4711, 1), 1,
                 "{\"count\":99}".getBytes(StandardCharsets.UTF_8)));
         assertThat(start(member, "s").value()).isZero();

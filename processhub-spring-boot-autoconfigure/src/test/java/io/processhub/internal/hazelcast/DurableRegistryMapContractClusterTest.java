@@ -1,5 +1,6 @@
 package io.processhub.internal.hazelcast;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,7 +50,10 @@ class DurableRegistryMapContractClusterTest extends RegistryMapContract {
     @Override
     protected List<HazelcastRegistryMap> newMap() {
         String hubId = "hub-" + COUNT.getAndIncrement();
-        return members.all().stream().map((member) -> new HazelcastRegistryMap(member, hubId, TIMEOUT)).toList();
+        return members.all()
+            .stream()
+            .map((member) -> new HazelcastRegistryMap(member, hubId, TIMEOUT, () -> Duration.ZERO))
+            .toList();
     }
 
 }

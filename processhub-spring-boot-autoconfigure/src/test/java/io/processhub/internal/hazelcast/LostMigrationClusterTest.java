@@ -1,5 +1,6 @@
 package io.processhub.internal.hazelcast;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,7 +40,8 @@ class LostMigrationClusterTest {
     @Test
     void registryAcceptsCommandsSoonAfterLostMigrations() {
         HazelcastInstance oldest = this.network.start();
-        HazelcastRegistryMap map = new HazelcastRegistryMap(oldest, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        HazelcastRegistryMap map = new HazelcastRegistryMap(oldest, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
         List<RegistryCommand> commands = IntStream.range(0, 1000)
             .<RegistryCommand>mapToObj((i) -> new RegistryCommand.Purge(ChildKey.of("k" + i), -1, -1))
             .toList();

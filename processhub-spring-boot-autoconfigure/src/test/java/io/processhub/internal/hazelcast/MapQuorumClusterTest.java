@@ -1,5 +1,6 @@
 package io.processhub.internal.hazelcast;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,8 @@ class MapQuorumClusterTest {
     @Test
     void readsSucceedWithoutQuorum() throws Exception {
         HazelcastInstance member = start(new MapQuorum(2));
-        HazelcastRegistryMap map = new HazelcastRegistryMap(member, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        HazelcastRegistryMap map = new HazelcastRegistryMap(member, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
         assertThat(
                 map.scan(new RegistryView(), Instant.EPOCH, Set.of()).toCompletableFuture().get(30, TimeUnit.SECONDS))
             .isNotNull();
@@ -161,7 +163,7 @@ class MapQuorumClusterTest {
     }
 
     private static ChildRecord write(HazelcastInstance member, String hubId, String key) throws Exception {
-        return new HazelcastRegistryMap(member, hubId, HazelcastRegistryMap.DEFAULT_TIMEOUT)
+        return new HazelcastRegistryMap(member, hubId, HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO)
             .apply(List.of(new RegistryCommand.Create(ChildSpec.of(key, "type", null), 1, new MemberId("member"),
                     Role.ACTIVE, 1, false)))
             .toCompletableFuture()
@@ -176,7 +178,7 @@ class MapQuorumClusterTest {
     private static List<String> keys(HazelcastInstance... members) throws Exception {
         List<String> keys = new ArrayList<>();
         for (HazelcastInstance member : members) {
-            new HazelcastRegistryMap(member, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT)
+            new HazelcastRegistryMap(member, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO)
                 .scan(new RegistryView(), Instant.EPOCH, Set.of())
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS)

@@ -1,5 +1,6 @@
 package io.processhub.internal.hazelcast;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -41,9 +42,10 @@ class RegistryMergeClusterTest {
         RecordingClusterListener listener = new RecordingClusterListener();
         new HazelcastCluster(this.younger, "hub").open(listener);
         String idBefore = listener.self();
-        HazelcastRegistryMap left = new HazelcastRegistryMap(this.oldest, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
-        HazelcastRegistryMap right = new HazelcastRegistryMap(this.younger, "hub",
-                HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        HazelcastRegistryMap left = new HazelcastRegistryMap(this.oldest, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
+        HazelcastRegistryMap right = new HazelcastRegistryMap(this.younger, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
         ChildRecord shared = apply(left, create("shared", 1));
         HazelcastTestSupport.waitAllForSafeState(this.oldest, this.younger);
 

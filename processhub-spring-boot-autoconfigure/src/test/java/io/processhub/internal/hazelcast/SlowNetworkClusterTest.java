@@ -41,7 +41,8 @@ class SlowNetworkClusterTest {
     @Test
     void writeIsConfirmedAlthoughItsBackupAcknowledgesLate() {
         try (HazelcastMembers members = new HazelcastMembers(2); NetworkDelay network = new NetworkDelay()) {
-            HazelcastStateStore store = new HazelcastStateStore(members.get(0), "hub", TestApplications.LONG);
+            HazelcastStateStore store = new HazelcastStateStore(members.get(0), "hub", TestApplications.LONG,
+                    () -> Duration.ZERO);
             List<StateClaim> claims = IntStream.range(0, 10)
                 .mapToObj((i) -> new StateClaim(ChildKey.of("child-" + i), 7, 100))
                 .toList();

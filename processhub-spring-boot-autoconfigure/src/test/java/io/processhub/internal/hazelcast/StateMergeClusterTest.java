@@ -1,5 +1,6 @@
 package io.processhub.internal.hazelcast;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -67,8 +68,10 @@ class StateMergeClusterTest {
     void mergeKeepsTheStateWithMoreWritesAndFencesTheOther() throws Exception {
         HazelcastInstance oldest = start(0);
         HazelcastInstance younger = start(0);
-        HazelcastStateStore left = new HazelcastStateStore(oldest, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
-        HazelcastStateStore right = new HazelcastStateStore(younger, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        HazelcastStateStore left = new HazelcastStateStore(oldest, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
+        HazelcastStateStore right = new HazelcastStateStore(younger, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
         for (String key : new String[] { "taken-over-left", "taken-over-right", "written-right" }) {
             get(left.save(claim(key, 5), 1, bytes(1)));
         }
@@ -100,8 +103,10 @@ class StateMergeClusterTest {
     void aSideWithoutQuorumWritesNothing() throws Exception {
         HazelcastInstance winner = start(1);
         HazelcastInstance loser = start(2);
-        HazelcastStateStore left = new HazelcastStateStore(winner, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
-        HazelcastStateStore right = new HazelcastStateStore(loser, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        HazelcastStateStore left = new HazelcastStateStore(winner, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
+        HazelcastStateStore right = new HazelcastStateStore(loser, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
         await().ignoreExceptions()
             .untilAsserted(
                     () -> assertThat(get(right.save(claim("child", 5), 1, bytes(1)))).isEqualTo(new Stamp(5, 1)));
@@ -143,7 +148,8 @@ class StateMergeClusterTest {
             // Hazelcast visits the maps in the order of their names' hash codes.
             for (int i = 0; i < 20; i++) {
                 HazelcastInstance member = this.network.get(i % 2);
-                get(new HazelcastStateStore(member, "hub" + i, HazelcastRegistryMap.DEFAULT_TIMEOUT)
+                get(new HazelcastStateStore(member, "hub" + i, HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                        () -> Duration.ZERO)
                     .save(claim("child", 5), 1, bytes(1)));
                 String orders = "orders" + i;
                 if (loading) {

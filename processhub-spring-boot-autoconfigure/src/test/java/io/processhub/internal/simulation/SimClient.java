@@ -19,6 +19,7 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
@@ -159,7 +160,7 @@ final class SimClient {
         this.pendingStarts.values().forEach(free::removeAll);
         free.removeIf((key) -> !this.oneStart && hasCompetingStarts(node.side(), key));
         this.uncontestedStops.put(this.requests, free);
-        node.signal(new CoordinatorInput.Stop(this.requests, keys, Duration.ofSeconds(10)));
+        node.signal(new CoordinatorInput.Stop(this.requests, keys, Duration.ofSeconds(10), Ending.BY_APPLICATION));
     }
 
     /**

@@ -27,6 +27,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.MergePreference;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.range.RangeRules;
 import io.processhub.internal.registry.RegistryView;
@@ -257,7 +258,7 @@ final class SimNode {
             return;
         }
         long before = WorkCounter.done();
-        List<Effect> effects = this.coordinator.on(List.of(signal), this.clock.now());
+        List<Effect> effects = this.coordinator.on(List.of(signal), this.clock.now(), Outbox.BATCH.get());
         this.steps.accept(WorkCounter.done() - before);
         perform(effects);
     }
@@ -275,7 +276,7 @@ final class SimNode {
         }
         List<CoordinatorInput> idle = this.work.takeEnded();
         if (!idle.isEmpty()) {
-            perform(this.coordinator.on(idle, this.clock.now()));
+            perform(this.coordinator.on(idle, this.clock.now(), Outbox.BATCH.get()));
         }
     }
 
@@ -382,7 +383,7 @@ final class SimNode {
                 signals.addFirst(new CoordinatorInput.Resumed());
             }
             signals.add(new CoordinatorInput.Tick());
-            perform(this.coordinator.on(signals, this.clock.now()));
+            perform(this.coordinator.on(signals, this.clock.now(), Outbox.BATCH.get()));
         }
     }
 

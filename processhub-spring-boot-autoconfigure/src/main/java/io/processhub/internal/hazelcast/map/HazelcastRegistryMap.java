@@ -49,10 +49,6 @@ public final class HazelcastRegistryMap implements RegistryMap {
     /** The number of the latest scan, and the lock of the running one. */
     private final AtomicLong scans = new AtomicLong();
 
-    public HazelcastRegistryMap(HazelcastInstance hazelcast, String hubId, Duration timeLimit) {
-        this(hazelcast, hubId, timeLimit, () -> Duration.ZERO);
-    }
-
     /** Create an instance whose timeout grows with the network's current round trip. */
     public HazelcastRegistryMap(HazelcastInstance hazelcast, String hubId, Duration timeLimit,
             Supplier<Duration> roundTrip) {

@@ -77,10 +77,6 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
      */
     private final Map<Integer, StateQueue<StateCommand, StateCopy>> strictQueues = new ConcurrentHashMap<>();
 
-    public HazelcastStateStore(HazelcastInstance hazelcast, String hubId, Duration timeLimit) {
-        this(hazelcast, hubId, timeLimit, () -> Duration.ZERO);
-    }
-
     /** Create an instance whose timeout grows with the network's current round trip. */
     public HazelcastStateStore(HazelcastInstance hazelcast, String hubId, Duration timeLimit,
             Supplier<Duration> roundTrip) {

@@ -53,15 +53,6 @@ public final class JdbcArbiter implements Arbiter {
     private final ArbiterConnection reader;
 
     /**
-     * Create the arbiter of one hub with a single connection, without accessing the
-     * database yet.
-     * @param limit the timeout of each statement
-     */
-    public JdbcArbiter(DataSource database, DurableTables tables, String hubId, Duration limit) {
-        this(database, PrimaryServer.of(database), tables, hubId, limit, false);
-    }
-
-    /**
      * Create the arbiter of one hub.
      * @param unpooled whether each connection is a new one. A second one then keeps reads
      * from waiting for slow commits.

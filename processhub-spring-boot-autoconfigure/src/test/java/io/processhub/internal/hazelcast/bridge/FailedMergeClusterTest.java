@@ -163,7 +163,8 @@ class FailedMergeClusterTest {
     private IMap<Object, Object> fill(HazelcastInstance member, int hub) {
         await().until(() -> member.getPartitionService().getPartition(0).getOwner() != null);
         this.members.awaitSafe();
-        HazelcastStateStore store = new HazelcastStateStore(member, "hub" + hub, HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        HazelcastStateStore store = new HazelcastStateStore(member, "hub" + hub, HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
         for (int i = 0; i < STATES; i++) {
             get(store.save(new StateClaim(ChildKey.of("child-" + i), 7, 5), 1, new byte[] { (byte) hub }));
         }

@@ -210,7 +210,8 @@ class FailedRejoinClusterTest {
 
     private void assertStatesSurviveMerge(HazelcastInstance member) {
         this.members.awaitSafe();
-        HazelcastStateStore store = new HazelcastStateStore(member, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT);
+        HazelcastStateStore store = new HazelcastStateStore(member, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO);
         for (int i = 0; i < 40; i++) {
             get(store.save(new StateClaim(ChildKey.of("child-" + i), 7, 5), 1, new byte[] { 1 }));
         }

@@ -1,5 +1,6 @@
 package io.processhub.internal.hazelcast.map;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -114,7 +115,7 @@ class DurableRegistryMapClusterTest {
     void start() {
         this.members = new HazelcastMembers(3, (config) -> HazelcastConfigs
             .store(config.setProperty("hazelcast.operation.backup.timeout.millis", "30000"), "hub", this.store));
-        this.map = new HazelcastRegistryMap(this.members.get(0), "hub", TestApplications.LONG);
+        this.map = new HazelcastRegistryMap(this.members.get(0), "hub", TestApplications.LONG, () -> Duration.ZERO);
     }
 
     private void restartAll() {
@@ -147,7 +148,8 @@ class DurableRegistryMapClusterTest {
     private List<ChildRecord> scanAll() {
         return this.members.all()
             .stream()
-            .map((member) -> new HazelcastRegistryMap(member, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT)
+            .map((member) -> new HazelcastRegistryMap(member, "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                    () -> Duration.ZERO)
                 .scan(new RegistryView(), Instant.EPOCH, Set.of()))
             .flatMap((scan) -> TestApplications.get(scan).newer().stream())
             .toList();

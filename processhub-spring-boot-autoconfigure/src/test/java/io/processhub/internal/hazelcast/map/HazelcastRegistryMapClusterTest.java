@@ -1,5 +1,6 @@
 package io.processhub.internal.hazelcast.map;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
@@ -38,14 +39,17 @@ class HazelcastRegistryMapClusterTest extends RegistryMapContract {
     @Override
     protected List<HazelcastRegistryMap> newMap() {
         String hubId = UUID.randomUUID().toString();
-        return members.all().stream().map((member) -> new HazelcastRegistryMap(member, hubId, TIMEOUT)).toList();
+        return members.all()
+            .stream()
+            .map((member) -> new HazelcastRegistryMap(member, hubId, TIMEOUT, () -> Duration.ZERO))
+            .toList();
     }
 
     @Test
     void acknowledgedRecordsSurviveMemberCrashUnderLoad() throws Exception {
         try (HazelcastMembers cluster = HazelcastMembers.withLongBackupTimeout(3)) {
             HazelcastRegistryMap map = new HazelcastRegistryMap(cluster.get(0), "hub",
-                    HazelcastRegistryMap.DEFAULT_TIMEOUT);
+                    HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO);
             Queue<ChildRecord> acknowledged = new ConcurrentLinkedQueue<>();
             MapFaults.crashDuringCalls(400, cluster.get(1),
                     (call) -> map.apply(creates(call * 100, 100)).thenAccept(acknowledged::addAll));
@@ -76,7 +80,8 @@ class HazelcastRegistryMapClusterTest extends RegistryMapContract {
         String hubId = UUID.randomUUID().toString();
         ChildKey child = MapFaults.childOn(member, RegistryBucket::of);
         MapFaults.assertTimesOut(member.getMap(HazelcastConfigs.registryName(hubId)), RegistryBucket.of(child),
-                (time) -> new HazelcastRegistryMap(member, hubId, time).apply(List.of(create(child.value(), 1))),
+                (time) -> new HazelcastRegistryMap(member, hubId, time, () -> Duration.ZERO)
+                    .apply(List.of(create(child.value(), 1))),
                 "The registry map did not respond within 200 ms");
     }
 
@@ -85,7 +90,7 @@ class HazelcastRegistryMapClusterTest extends RegistryMapContract {
         HazelcastMembers ended = new HazelcastMembers(1);
         ended.close();
         CompletableFuture<List<ChildRecord>> answer = new HazelcastRegistryMap(ended.get(0), "hub",
-                HazelcastRegistryMap.DEFAULT_TIMEOUT)
+                HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO)
             .apply(List.of(create("a", 1)))
             .toCompletableFuture();
         assertThat(answer).isCompletedExceptionally();

@@ -61,7 +61,7 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
         String hubId = UUID.randomUUID().toString();
         return members.all()
             .stream()
-            .map((member) -> new HazelcastStateStore(member, hubId, TestApplications.LONG))
+            .map((member) -> new HazelcastStateStore(member, hubId, TestApplications.LONG, () -> Duration.ZERO))
             .toList();
     }
 
@@ -82,8 +82,9 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
                                     && sent.incrementAndGet() == 1) ? Action.DROP : Action.ALLOW;
                         }
                     });
-            new HazelcastStateStore(cluster.get(1), "hub", TestApplications.LONG).onPartitionLost(() -> {
-            });
+            new HazelcastStateStore(cluster.get(1), "hub", TestApplications.LONG, () -> Duration.ZERO)
+                .onPartitionLost(() -> {
+                });
             assertThat(sent).hasValueGreaterThan(1);
         }
     }
@@ -91,7 +92,8 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
     @Test
     void acknowledgedStatesSurviveMemberCrashUnderLoad() throws Exception {
         try (HazelcastMembers cluster = HazelcastMembers.withLongBackupTimeout(3)) {
-            HazelcastStateStore store = new HazelcastStateStore(cluster.get(0), "hub", TestApplications.LONG);
+            HazelcastStateStore store = new HazelcastStateStore(cluster.get(0), "hub", TestApplications.LONG,
+                    () -> Duration.ZERO);
             Map<Integer, Long> acknowledged = new ConcurrentHashMap<>();
             MapFaults.crashDuringCalls(4_000, cluster.get(1), (call) -> {
                 int child = call % 400;
@@ -122,7 +124,8 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
     @Test
     void confirmedWriteFailsWithoutTheAcknowledgementOfTheBackup() throws Exception {
         try (HazelcastMembers pair = new HazelcastMembers(2)) {
-            HazelcastStateStore store = new HazelcastStateStore(pair.get(0), "hub", TestApplications.LONG);
+            HazelcastStateStore store = new HazelcastStateStore(pair.get(0), "hub", TestApplications.LONG,
+                    () -> Duration.ZERO);
             ChildKey child = MapFaults.childOn(pair.get(0), StateKey::new);
             List<StateClaim> sameBatch = IntStream.range(0, 10_000)
                 .mapToObj(HazelcastStateStoreClusterTest::claim)
@@ -175,7 +178,7 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
         try (HazelcastMembers strange = new HazelcastMembers(2, (config) -> config
             .setProperty("hazelcast.partitioning.strategy.class", StringPartitioningStrategy.class.getName()))) {
             HazelcastStateStore store = new HazelcastStateStore(strange.get(0), "hub",
-                    HazelcastRegistryMap.DEFAULT_TIMEOUT);
+                    HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO);
             List<CompletableFuture<?>> saved = new ArrayList<>();
             IntStream.range(0, 500)
                 .forEach((child) -> saved.add(store.save(claim(child), 1, new byte[] { 1 }).toCompletableFuture()));
@@ -192,7 +195,8 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
         String hubId = UUID.randomUUID().toString();
         ChildKey child = MapFaults.childOn(member, StateKey::new);
         MapFaults.assertTimesOut(member.getMap(HazelcastConfigs.statesName(hubId)), new StateKey(child),
-                (time) -> new HazelcastStateStore(member, hubId, time).open(new StateClaim(child, 7, 100)),
+                (time) -> new HazelcastStateStore(member, hubId, time, () -> Duration.ZERO)
+                    .open(new StateClaim(child, 7, 100)),
                 "The state map did not respond within 200 ms");
     }
 
@@ -200,17 +204,22 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
     void callOnTerminatedMemberFails() {
         HazelcastMembers ended = new HazelcastMembers(1);
         ended.close();
-        assertThat(new HazelcastStateStore(ended.get(0), "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT).open(claim(1))
-            .toCompletableFuture()).failsWithin(TestApplications.LONG).withThrowableOfType(ExecutionException.class);
+        assertThat(
+                new HazelcastStateStore(ended.get(0), "hub", HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO)
+                    .open(claim(1))
+                    .toCompletableFuture())
+            .failsWithin(TestApplications.LONG)
+            .withThrowableOfType(ExecutionException.class);
     }
 
     @Test
     void alarmIndexFollowsChangesWithoutScanningTheMapForEachPoll() {
         HazelcastStateStore writer = new HazelcastStateStore(members.get(1), "alarms",
-                HazelcastRegistryMap.DEFAULT_TIMEOUT);
+                HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO);
         IntStream.range(0, 20).forEach((id) -> setAlarm(writer, id, 1, Instant.ofEpochSecond(id * 100L)));
         Instant now = Instant.ofEpochSecond(150);
-        try (AlarmIndex index = new HazelcastStateStore(members.get(0), "alarms", HazelcastRegistryMap.DEFAULT_TIMEOUT)
+        try (AlarmIndex index = new HazelcastStateStore(members.get(0), "alarms", HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                () -> Duration.ZERO)
             .openAlarmIndex()) {
             assertThat(index.due(now)).toIterable().hasSize(2);
 

@@ -82,7 +82,8 @@ class RejectedBackupsClusterTest {
             members.awaitSafe();
             finishKeyLoad();
 
-            HazelcastStateStore store = new HazelcastStateStore(first, "hub", TestApplications.LONG);
+            HazelcastStateStore store = new HazelcastStateStore(first, "hub", TestApplications.LONG,
+                    () -> Duration.ZERO);
             assertRegistryAcceptsCommands(first);
             forAll(store::open);
             forAll((claim) -> store.confirm(claim, 1, new byte[] { 42 }));
@@ -115,7 +116,8 @@ class RejectedBackupsClusterTest {
             HazelcastInstance other = members.start(durable(HazelcastConfigs.of(members.settings)));
             members.split(one, other);
             List<HazelcastStateStore> stores = IntStream.range(0, 10)
-                .mapToObj((i) -> new HazelcastStateStore(members.get(i % 2), "memory" + i, TestApplications.LONG))
+                .mapToObj((i) -> new HazelcastStateStore(members.get(i % 2), "memory" + i, TestApplications.LONG,
+                        () -> Duration.ZERO))
                 .toList();
             stores.forEach((store) -> forAll((claim) -> store.save(claim, 1, new byte[] { 42 })));
             members.all().forEach(RejectedBackupsClusterTest::beginKeyLoad);
@@ -131,7 +133,8 @@ class RejectedBackupsClusterTest {
     void writesAreConfirmedAgainAfterTheBackupHasFailedOrCrashed() {
         try (HazelcastMembers members = new HazelcastMembers(2,
                 (config) -> config.setProperty("hazelcast.partition.backup.sync.interval", "3600"))) {
-            HazelcastStateStore store = new HazelcastStateStore(members.get(0), "hub", TestApplications.LONG);
+            HazelcastStateStore store = new HazelcastStateStore(members.get(0), "hub", TestApplications.LONG,
+                    () -> Duration.ZERO);
             StateClaim claim = new StateClaim(MapFaults.childOn(members.get(0), StateKey::new), 7, 100);
             awaitConfirmation(store, claim);
 
@@ -159,7 +162,7 @@ class RejectedBackupsClusterTest {
             .<RegistryCommand>map((claim) -> new RegistryCommand.Create(ChildSpec.of(claim.key().value(), "type", null),
                     7, new MemberId("a#1"), Role.ACTIVE, 100, false))
             .toList();
-        assertThat(new HazelcastRegistryMap(member, "hub", TestApplications.LONG).apply(commands))
+        assertThat(new HazelcastRegistryMap(member, "hub", TestApplications.LONG, () -> Duration.ZERO).apply(commands))
             .succeedsWithin(TestApplications.LONG);
     }
 

@@ -61,8 +61,8 @@ abstract class ArbiterContract {
         assertThat(TABLES.isArbiterMissingFrom(this.database)).isIn(true, false);
         TABLES.createForArbiter(this.database);
         assertThat(TABLES.isArbiterMissingFrom(this.database)).isFalse();
-        this.one = new JdbcArbiter(this.database, TABLES, this.hub, TIMEOUT);
-        this.other = new JdbcArbiter(this.database, TABLES, this.hub, TIMEOUT);
+        this.one = new JdbcArbiter(this.database, PrimaryServer.of(this.database), TABLES, this.hub, TIMEOUT, false);
+        this.other = new JdbcArbiter(this.database, PrimaryServer.of(this.database), TABLES, this.hub, TIMEOUT, false);
     }
 
     @AfterEach
@@ -129,7 +129,8 @@ abstract class ArbiterContract {
             String hubId = this.hub + round;
             Set<VoterSet> winners = ConcurrentHashMap.newKeySet();
             Race.run(Stream.of("a", "b").<Runnable>map((voter) -> () -> {
-                JdbcArbiter arbiter = new JdbcArbiter(this.database, TABLES, hubId, TIMEOUT);
+                JdbcArbiter arbiter = new JdbcArbiter(this.database, PrimaryServer.of(this.database), TABLES, hubId,
+                        TIMEOUT, false);
                 winners.add(Objects.requireNonNull(ask(arbiter, 0, voterSet(1, voter), Duration.ZERO)).voterSet());
                 arbiter.release();
             }).toArray(Runnable[]::new));
@@ -196,7 +197,8 @@ abstract class ArbiterContract {
     void requestToHangingDatabaseTimesOut() throws Exception {
         ask(this.one, 0, voterSet(1, "a"), Duration.ZERO);
         // Long enough to connect on a busy machine, but shorter than H2's lock timeout.
-        JdbcArbiter shortTimeout = new JdbcArbiter(this.database, TABLES, this.hub, Duration.ofMillis(1500));
+        JdbcArbiter shortTimeout = new JdbcArbiter(this.database, PrimaryServer.of(this.database), TABLES, this.hub,
+                Duration.ofMillis(1500), false);
         await().ignoreExceptions().until(() -> ask(shortTimeout, READ) != null);
         try (Connection busy = this.database.getConnection()) {
             busy.setAutoCommit(false);

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
+import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
@@ -63,7 +64,8 @@ class H2ArbiterTest extends ArbiterContract {
         DataSource database = database();
         TABLES.createForArbiter(database);
         UnavailableDataSource away = new UnavailableDataSource(database);
-        JdbcArbiter arbiter = new JdbcArbiter(away, TABLES, "hub", Duration.ofMillis(20));
+        JdbcArbiter arbiter = new JdbcArbiter(away, PrimaryServer.of(away), TABLES, "hub", Duration.ofMillis(20),
+                false);
         // A request can time out before it begins to connect.
         await().until(() -> {
             assertThat(arbiter.ask(READ)).failsWithin(TestApplications.LONG);
@@ -78,7 +80,8 @@ class H2ArbiterTest extends ArbiterContract {
     void firstRequestAfterADatabaseRestartSucceeds() {
         DataSource database = database();
         TABLES.createForArbiter(database);
-        JdbcArbiter arbiter = new JdbcArbiter(database, TABLES, "hub", TestApplications.LONG);
+        JdbcArbiter arbiter = new JdbcArbiter(database, PrimaryServer.of(database), TABLES, "hub",
+                TestApplications.LONG, false);
         assertThat(arbiter.ask(READ)).succeedsWithin(TestApplications.LONG);
         assertThat(new JdbcTemplate(database).queryForList(
                 "select abort_session(session_id) from information_schema.sessions where session_id <> session_id()",

@@ -262,7 +262,8 @@ class PostgresTest {
         tables.createForArbiter(database);
         new JdbcTemplate(database).update("insert into SERIAL_RULING values ('hub', 1, '', 0, 1, 0)");
         Runnable member = () -> {
-            JdbcArbiter arbiter = new JdbcArbiter(database, tables, "hub", TestApplications.LONG);
+            JdbcArbiter arbiter = new JdbcArbiter(database, PrimaryServer.of(database), tables, "hub",
+                    TestApplications.LONG, false);
             for (int i = 0; i < 200; i++) {
                 assertThat(arbiter.ask(new Effect.CallArbiter(1, null, Duration.ZERO)).toCompletableFuture().join())
                     .isNotNull();

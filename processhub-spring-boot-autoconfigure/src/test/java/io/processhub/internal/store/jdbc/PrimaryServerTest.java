@@ -77,7 +77,8 @@ class PrimaryServerTest {
                 DatabaseEndpoint name = new DatabaseEndpoint(server.url())) {
             createRecord(server.database(), 1);
             JdbcArbiter arbiter = new JdbcArbiter(new DriverManagerDataSource(name.url() + "&ApplicationName=arbiter"),
-                    TABLES, "hub", TIMEOUT);
+                    PrimaryServer.of(new DriverManagerDataSource(name.url() + "&ApplicationName=arbiter")), TABLES,
+                    "hub", TIMEOUT, false);
             Supplier<List<Long>> sessions = () -> {
                 assertThat(arbiter.ask(CallArbiter.touch(1))).succeedsWithin(TIMEOUT);
                 return new JdbcTemplate(server.database())
@@ -262,7 +263,7 @@ class PrimaryServerTest {
 
     private static void createRecord(DataSource database, long number) {
         TABLES.createForArbiter(database);
-        JdbcArbiter arbiter = new JdbcArbiter(database, TABLES, "hub", TIMEOUT);
+        JdbcArbiter arbiter = new JdbcArbiter(database, PrimaryServer.of(database), TABLES, "hub", TIMEOUT, false);
         VoterSet empty = VoterSet.arbitrated(number, new LinkedHashMap<>(), 0);
         assertThat(arbiter.ask(new CallArbiter(0, empty, Duration.ZERO))).succeedsWithin(TIMEOUT).isNotNull();
         arbiter.release();

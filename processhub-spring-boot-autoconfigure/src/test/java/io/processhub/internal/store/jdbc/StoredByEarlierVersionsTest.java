@@ -22,6 +22,7 @@ import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.durability.JdbcStates;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.Effect.CallArbiter;
+import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.H2Databases;
 import org.h2.tools.RunScript;
@@ -110,7 +111,8 @@ class StoredByEarlierVersionsTest {
                 .startsWith("{\"log\":\"17982923")
                 .endsWith("\"paused\":" + row.key().value().equals("paused-one") + "}");
         });
-        JdbcArbiter arbiter = new JdbcArbiter(database, tables, HUB, Duration.ofSeconds(30));
+        JdbcArbiter arbiter = new JdbcArbiter(database, PrimaryServer.of(database), tables, HUB, Duration.ofSeconds(30),
+                false);
         ArbiterRecord ruling = Objects
             .requireNonNull(arbiter.ask(new CallArbiter(-1, null, Duration.ZERO)).toCompletableFuture().join());
         arbiter.release();
