@@ -200,7 +200,7 @@
   </build>
 
   <profiles>
-    <!-- Cluster tests mostly wait, so several run in parallel. The fault suite measures times and therefore runs alone. This
+    <!-- Cluster tests mostly wait, so several run in parallel. Those with many busy JVMs run one at a time. This
          profile is inactive when -Dit.test selects a test. -->
     <profile>
       <id>faults-apart</id>

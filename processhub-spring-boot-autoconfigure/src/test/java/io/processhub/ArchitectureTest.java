@@ -26,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /** Checks package dependencies and the restrictions on pure packages. */
+@Tag("project")
 @Tag("extended")
 class ArchitectureTest {
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Checks that the types mentioned in the pages about the design exist. */
+@Tag("project")
 @Tag("variation")
 class DesignDocumentTest {
 

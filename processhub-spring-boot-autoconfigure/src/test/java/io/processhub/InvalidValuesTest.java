@@ -11,6 +11,7 @@ import io.processhub.synchronization.Gossip;
 import io.processhub.synchronization.PubSub;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +24,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  * Tests argument validation, including nulls passed by callers that do not use null
  * checking.
  */
+@Tag("configuration")
+@Tag("supervision")
 @NullUnmarked
 class InvalidValuesTest {
 

@@ -8,6 +8,7 @@ import javax.sql.DataSource;
 
 import com.mysql.cj.jdbc.ConnectionImpl;
 import io.processhub.internal.hazelcast.MemberLogFilter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Checks that other libraries still have the names and texts that ProcessHub expects. */
+@Tag("project")
 class LibraryInternalsTest {
 
     @ParameterizedTest

@@ -1,9 +1,11 @@
 package io.processhub;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("quorum")
 class NoQuorumMessageTest {
 
     @Test

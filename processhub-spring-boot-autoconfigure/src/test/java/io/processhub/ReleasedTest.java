@@ -37,6 +37,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * remain, marked as deprecated. At release time, run with {@code
  * -Dprocesshub.release=true} to add the new API to the lists.
  */
+@Tag("upgrades")
+@Tag("project")
 class ReleasedTest {
 
     private static final Path LISTS = Path.of("src/test/resources/released");

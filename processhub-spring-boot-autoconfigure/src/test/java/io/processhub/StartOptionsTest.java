@@ -8,11 +8,13 @@ import java.util.Map;
 import java.util.Set;
 
 import io.processhub.StartOptions.OnFailure;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+@Tag("supervision")
 class StartOptionsTest {
 
     private static final StartOptions DEFAULTS = StartOptions.defaults();

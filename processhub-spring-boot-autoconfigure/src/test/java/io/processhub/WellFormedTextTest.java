@@ -1,11 +1,13 @@
 package io.processhub;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Tests the handling of text that would not survive a round trip through UTF-8. */
+@Tag("supervision")
 class WellFormedTextTest {
 
     private static final String HALF = "\uD83D";

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+@Tag("distribution")
 class BoundedLoadTest {
 
     private static final List<ChildSpec> SPECS = StubDistributionContext.specs(20_000);

@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
 
+@Tag("distribution")
 class ConsistentHashingTest {
 
     private static final List<ChildSpec> SPECS = StubDistributionContext.specs(50_000);

@@ -32,6 +32,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the distribution strategies on real members. */
+@Tag("distribution")
+@Tag("replicas")
 class DistributionStrategiesClusterTest {
 
     private static Map<MemberId, Long> shares(Map<ChildKey, MemberId> running) {

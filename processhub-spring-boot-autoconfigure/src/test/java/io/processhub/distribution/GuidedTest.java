@@ -6,10 +6,12 @@ import java.util.Map;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("distribution")
 class GuidedTest {
 
     private static final List<Member> MEMBERS = StubDistributionContext.members(4);

@@ -8,6 +8,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.LoadSampling;
 import io.processhub.Member;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
 
+@Tag("distribution")
 class LoadBalancerTest {
 
     private static final List<ChildSpec> SPECS = StubDistributionContext.specs(50_000);

@@ -7,12 +7,14 @@ import java.util.stream.Stream;
 import io.processhub.ChildSpec;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that the built-in strategies that select members respect required labels. */
+@Tag("distribution")
 class RequiredLabelsTest {
 
     private static final List<Member> MEMBERS = List.of(

@@ -23,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests concurrent use of one strategy instance, as by hubs and by operators who request
  * plans.
  */
+@Tag("distribution")
 @Tag("variation")
 class SharedStrategiesTest {
 

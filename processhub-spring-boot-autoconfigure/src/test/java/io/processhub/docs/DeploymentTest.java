@@ -39,6 +39,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Checks that the files in {@code docs/deploy} are consistent and that the hub accepts
  * their settings.
  */
+@Tag("project")
+@Tag("configuration")
 class DeploymentTest {
 
     /**

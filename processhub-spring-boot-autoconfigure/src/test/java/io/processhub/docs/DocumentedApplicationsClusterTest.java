@@ -33,6 +33,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the applications in the documentation with their documented settings. */
+@Tag("project")
+@Tag("supervision")
+@Tag("configuration")
 @Tag("extended")
 class DocumentedApplicationsClusterTest {
 

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Checks that the files in {@code docs/deploy} are valid for Kubernetes and Compose and
  * that their references resolve.
  */
+@Tag("project")
 class ManifestTest {
 
     private final List<JsonNode> manifests = DeploymentTest.documents("kubernetes.yaml");

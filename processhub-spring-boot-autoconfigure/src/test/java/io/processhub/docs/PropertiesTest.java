@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -23,6 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * source formatting, a local build rewrites the file, and a build with {@code CI} set
  * requires it to be up to date.
  */
+@Tag("project")
+@Tag("configuration")
 class PropertiesTest {
 
     private static final Path PAGE = Snippet.ROOT.resolve("docs/reference/properties.md");

@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * and then copy the relevant part. Whitespace and line comments may differ, and a line
  * containing only {@code …} marks an omission.
  */
+@Tag("project")
 class SnippetsTest {
 
     private static final Pattern COMMENT_OR_SPACE = Pattern.compile("//.*|\\s+");

@@ -1,10 +1,12 @@
 package io.processhub.partition;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("quorum")
 class DivergenceTest {
 
     @ParameterizedTest(name = "{0} → all sides")

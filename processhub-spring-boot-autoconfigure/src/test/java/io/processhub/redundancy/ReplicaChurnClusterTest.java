@@ -30,6 +30,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  * Kills, adds and drains real members while every replica records when it is active. Use
  * {@code -Dprocesshub.seed=42} to select the sequence of events.
  */
+@Tag("replicas")
 @Tag("extended")
 class ReplicaChurnClusterTest {
 

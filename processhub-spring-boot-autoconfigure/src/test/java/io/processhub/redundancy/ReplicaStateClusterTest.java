@@ -33,6 +33,9 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  * counts. When its member leaves, a standby continues without skipping or repeating a
  * number.
  */
+@Tag("replicas")
+@Tag("state")
+@Tag("handover")
 @Tag("extended")
 @Tag("scaled")
 class ReplicaStateClusterTest {

@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the replicas of many children on up to six real members. */
+@Tag("replicas")
 @Tag("scaled")
 class ReplicationClusterTest {
 

@@ -6,6 +6,7 @@ import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
@@ -13,6 +14,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("replicas")
+@Tag("configuration")
 class ReplicationContextClusterTest {
 
     private final ApplicationContextRunner runner = TestApplications

@@ -5,6 +5,7 @@ import io.processhub.Role;
 import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+@Tag("replicas")
 class ReplicationTest {
 
     @ParameterizedTest

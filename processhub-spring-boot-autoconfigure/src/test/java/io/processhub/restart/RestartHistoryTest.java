@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import io.processhub.RestartPolicy;
 import io.processhub.RestartPolicy.Backoff;
 import io.processhub.RestartPolicy.Mode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("supervision")
 class RestartHistoryTest {
 
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The fixture uses Hazelcast's internals, and could otherwise stop working unnoticed. */
+@Tag("project")
 @Tag("extended")
 class NetworkDelayClusterTest {
 

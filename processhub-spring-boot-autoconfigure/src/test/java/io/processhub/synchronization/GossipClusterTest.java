@@ -20,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests gossip on real Hazelcast members. The fanout is one, so every update must be
  * forwarded.
  */
+@Tag("cluster")
 @Tag("scaled")
 class GossipClusterTest {
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("cluster")
 class GossipTest {
 
     private final Gossip gossip = new Gossip();

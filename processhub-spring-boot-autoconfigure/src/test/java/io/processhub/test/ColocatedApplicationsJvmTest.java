@@ -21,6 +21,8 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests applications that run in separate JVMs on one machine without a configured name.
  */
+@Tag("cluster")
+@Tag("configuration")
 @Tag("long")
 class ColocatedApplicationsJvmTest {
 

@@ -5,12 +5,15 @@ import io.processhub.HubEntity;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests calls between the children of connected kits. */
+@Tag("test-kits")
+@Tag("entities")
 class ConnectedKitsTest {
 
     @AutoClose

@@ -14,6 +14,7 @@ import io.processhub.ChildLifecycle;
 import io.processhub.ChildProcess;
 import io.processhub.ChildStateException;
 import io.processhub.test.LoanApi.FeesDue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +25,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 /**
  * Tests {@link ChildTestKit} with entities, children without a run method, and alarms.
  */
+@Tag("test-kits")
+@Tag("entities")
 class EntityTestKitTest {
 
     private final TestClock clock = new TestClock();

@@ -2,10 +2,12 @@ package io.processhub.test;
 
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("test-kits")
 class FreePortsTest {
 
     @Test

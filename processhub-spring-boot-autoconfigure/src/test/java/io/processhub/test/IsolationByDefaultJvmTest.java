@@ -48,6 +48,7 @@ import static org.awaitility.Awaitility.await;
  * Tests that a hub in a Spring test context is isolated by default. The nested classes
  * stand for an application's test classes.
  */
+@Tag("test-kits")
 @Tag("extended")
 class IsolationByDefaultJvmTest {
 

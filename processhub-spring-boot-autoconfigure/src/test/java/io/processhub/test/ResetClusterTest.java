@@ -33,6 +33,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /** Tests {@link ProcessHubTestUtils#reset}. */
+@Tag("test-kits")
+@Tag("messages")
 class ResetClusterTest {
 
     @AutoClose

@@ -40,6 +40,8 @@ import static org.awaitility.Awaitility.await;
  * Checks that tests do not interfere with a running application whose database they
  * share.
  */
+@Tag("test-kits")
+@Tag("database")
 @Tag("extended")
 class SharedDatabaseClusterTest {
 

@@ -31,6 +31,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
+@Tag("test-kits")
+@Tag("quorum")
 class TestKitClusterTest {
 
     private static ClusterTestKit cluster(int members, String... properties) {

@@ -35,6 +35,10 @@ import static org.awaitility.Awaitility.await;
  * Tests that all members follow the oldest member's settings during a rolling
  * configuration change.
  */
+@Tag("configuration")
+@Tag("upgrades")
+@Tag("distribution")
+@Tag("replicas")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class DifferingSettingsClusterTest {

@@ -13,6 +13,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.annotation.Bean;
@@ -21,6 +22,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests members of one hub that have different children, child types and sources. */
+@Tag("distribution")
+@Tag("sources")
+@Tag("upgrades")
 class HeterogeneousMembersClusterTest {
 
     private static final int CHILDREN = 20;

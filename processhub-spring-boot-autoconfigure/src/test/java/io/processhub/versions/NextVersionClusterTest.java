@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestCluster;
 import org.h2.jdbcx.JdbcConnectionPool;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,8 @@ import static org.awaitility.Awaitility.await;
  * Tests that a member of this version works with a member of a later version that sends
  * additional data. Both members share a database.
  */
+@Tag("upgrades")
+@Tag("cluster")
 class NextVersionClusterTest {
 
     private static final List<String> CHILDREN = Stream.of("old-", "new-")

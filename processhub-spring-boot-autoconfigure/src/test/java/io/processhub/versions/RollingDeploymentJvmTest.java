@@ -25,6 +25,8 @@ import static org.awaitility.Awaitility.await;
  * Replaces one version of an application with another, one member JVM at a time, and then
  * rolls back.
  */
+@Tag("upgrades")
+@Tag("handover")
 @Tag("long")
 class RollingDeploymentJvmTest {
 

@@ -24,6 +24,14 @@ import static org.assertj.core.api.Assertions.assertThat;
  * run leaves its {@link Journal} and the hub's tables in {@code target/generated/<seed>}.
  * A failed run leaves a thread dump.
  */
+@Tag("transactions")
+@Tag("messages")
+@Tag("entities")
+@Tag("erasure")
+@Tag("calls")
+@Tag("schedules")
+@Tag("watches")
+@Tag("state")
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GeneratedApplicationTest {

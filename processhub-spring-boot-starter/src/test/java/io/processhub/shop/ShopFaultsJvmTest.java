@@ -15,6 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Two members use the default strategy, under which both sides of a partition keep
  * running. Three use a majority quorum. The members log to {@code target/shop-faults}.
  */
+@Tag("transactions")
+@Tag("messages")
+@Tag("database")
+@Tag("quorum")
 @Tag("extended")
 class ShopFaultsJvmTest {
 

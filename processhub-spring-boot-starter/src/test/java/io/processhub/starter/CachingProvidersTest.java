@@ -19,6 +19,7 @@ import javax.cache.spi.CachingProvider;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.autoconfigure.CachingProvidersAutoConfiguration;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.springframework.context.annotation.Configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests caching in an application that has Hazelcast only through the starter. */
+@Tag("configuration")
 class CachingProvidersTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -33,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests applications that create the durability tables themselves at startup. */
+@Tag("database")
 @Tag("long")
 class DurableTablesTest {
 

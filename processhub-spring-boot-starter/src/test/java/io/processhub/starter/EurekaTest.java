@@ -38,6 +38,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests members that discover each other only through a Eureka server. */
+@Tag("cloud")
+@Tag("cluster")
 @Tag("long")
 class EurekaTest {
 

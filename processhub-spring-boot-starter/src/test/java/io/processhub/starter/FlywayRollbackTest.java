@@ -32,6 +32,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Migrates a database as the successive releases of an application do at startup. */
+@Tag("database")
+@Tag("upgrades")
 @Tag("extended")
 @ExtendWith(OutputCaptureExtension.class)
 class FlywayRollbackTest {

@@ -46,6 +46,9 @@ import static org.awaitility.Awaitility.await;
  * Tests a web application with JPA and default settings, in which far more requests hold
  * a connection than its pool has.
  */
+@Tag("transactions")
+@Tag("database")
+@Tag("messages")
 @Tag("extended")
 class JpaApplicationTest {
 

@@ -60,6 +60,8 @@ import static org.awaitility.Awaitility.await;
  * Sends messages outside a child, under several transaction managers and without
  * auto-commit.
  */
+@Tag("messages")
+@Tag("transactions")
 @Tag("extended")
 class MessageSenderTest {
 

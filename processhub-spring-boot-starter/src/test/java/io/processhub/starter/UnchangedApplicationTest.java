@@ -70,6 +70,9 @@ import static org.awaitility.Awaitility.await;
  * Tests that the starter does not change how an application's data sources and SQL
  * behave.
  */
+@Tag("database")
+@Tag("transactions")
+@Tag("messages")
 @Tag("extended")
 @ParameterizedClass
 @ValueSource(strings = { "PostgreSQL", "MariaDB" })

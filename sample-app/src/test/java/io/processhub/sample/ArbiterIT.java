@@ -29,6 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Pauses and kills member JVMs that use PostgreSQL as their arbiter. */
+@Tag("quorum")
+@Tag("database")
 @Tag("long")
 class ArbiterIT {
 

@@ -18,6 +18,11 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 /**
  * Deploys the sample with the database preset. Keys rotate every five seconds throughout.
  */
+@Tag("cluster")
+@Tag("quorum")
+@Tag("handover")
+@Tag("security")
+@Tag("messages")
 @Tag("root")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class DeploymentIT {

@@ -23,6 +23,8 @@ import static org.awaitility.Awaitility.await;
  * Starts three JVMs at once with the same configured monitors. The members find each
  * other only through Spring Cloud's simple {@code DiscoveryClient}.
  */
+@Tag("cloud")
+@Tag("cluster")
 @Tag("long")
 class DiscoveryIT {
 

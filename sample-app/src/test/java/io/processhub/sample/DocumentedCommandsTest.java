@@ -22,6 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the documentation's {@code curl} commands against the sample. */
+@Tag("project")
+@Tag("actuator")
 @TestPropertySource(properties = "sample.summary-cron=@yearly")
 @Tag("variation")
 class DocumentedCommandsTest extends OneMemberTest {

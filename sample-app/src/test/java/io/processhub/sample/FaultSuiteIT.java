@@ -27,6 +27,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * server records. Requires root and the Debian packages iproute2 and nftables. {@code
  * -Dfaults.strategies} and {@code -Dfaults.form} select what runs.
  */
+@Tag("quorum")
+@Tag("state")
+@Tag("cluster")
 @Tag("root")
 class FaultSuiteIT {
 

@@ -13,13 +13,16 @@ import java.util.stream.IntStream;
 import io.processhub.ChildKey;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("project")
 class FencedResultsTest {
 
     private static final ChildKey KEY = ChildKey.of("a");

@@ -17,6 +17,8 @@ import static io.processhub.sample.StartingMonitorsTest.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("project")
+@Tag("supervision")
 @Tag("variation")
 class FindingMonitorsTest extends OneMemberTest {
 

@@ -11,6 +11,8 @@ import static io.processhub.sample.StartingMonitorsTest.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the responses of a member that is still waiting for its first quorum. */
+@Tag("project")
+@Tag("quorum")
 @TestPropertySource(properties = { "processhub.partition-tolerance.strategy=static-quorum",
         "processhub.partition-tolerance.static-quorum.quorum-size=2" })
 @Tag("extended")

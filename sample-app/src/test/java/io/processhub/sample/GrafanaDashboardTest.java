@@ -23,6 +23,8 @@ import static org.awaitility.Awaitility.await;
  * Verifies that the Grafana dashboard and the alerts in the docs use only metrics and
  * labels that the sample exports to Prometheus.
  */
+@Tag("actuator")
+@Tag("project")
 @TestPropertySource(properties = { "management.endpoints.web.exposure.include=prometheus",
         "processhub.partition-tolerance.strategy=majority-quorum", "sample.summary-cron=@yearly" })
 @Tag("extended")

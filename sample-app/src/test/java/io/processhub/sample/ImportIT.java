@@ -16,6 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Imports many monitors into fresh members with the default database. */
+@Tag("supervision")
+@Tag("project")
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ImportIT {

@@ -27,6 +27,8 @@ import static org.awaitility.Awaitility.await;
  * show what happened, when, and to which children. The injected faults are printed for
  * comparison.
  */
+@Tag("actuator")
+@Tag("quorum")
 @Tag("long")
 class IncidentIT {
 

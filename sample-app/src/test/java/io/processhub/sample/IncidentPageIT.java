@@ -18,6 +18,10 @@ import static org.awaitility.Awaitility.await;
  * Watches an incident in a browser while the member that holds it, and serves the
  * database, is killed.
  */
+@Tag("watches")
+@Tag("entities")
+@Tag("messages")
+@Tag("project")
 @Tag("long")
 class IncidentPageIT {
 

@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests storing the monitors' latest results in a database. */
+@Tag("project")
 @TestPropertySource(properties = { "sample.database=jdbc:h2:mem:monitors;DB_CLOSE_DELAY=-1",
         "spring.application.name=monitor-database-test" })
 @Tag("extended")

@@ -25,6 +25,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the life cycle of incidents on one member. */
+@Tag("project")
+@Tag("entities")
+@Tag("messages")
+@Tag("transactions")
 @TestPropertySource(
         properties = { "sample.database=jdbc:h2:mem:incidents;DB_CLOSE_DELAY=-1", "processhub.durability.store=jdbc",
                 "sample.escalate-after=1h", "sample.timeout=10s", "spring.application.name=monitor-incident-test" })

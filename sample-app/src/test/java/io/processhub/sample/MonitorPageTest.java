@@ -13,6 +13,8 @@ import org.springframework.beans.factory.annotation.Autowired;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Operates the sample's page in a browser, by keyboard. */
+@Tag("project")
+@Tag("actuator")
 @Tag("extended")
 class MonitorPageTest extends OneMemberTest {
 

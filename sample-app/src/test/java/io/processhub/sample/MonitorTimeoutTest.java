@@ -12,6 +12,7 @@ import org.springframework.test.context.TestPropertySource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("project")
 @TestPropertySource(properties = { "spring.application.name=monitor-timeout-test", "sample.timeout=300ms" })
 @Tag("variation")
 class MonitorTimeoutTest extends OneMemberTest {

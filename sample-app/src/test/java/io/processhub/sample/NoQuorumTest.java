@@ -21,6 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the responses of a member that has no quorum. */
+@Tag("project")
+@Tag("quorum")
 @TestPropertySource(
         properties = { "processhub.cluster.join.mode=auto", "processhub.partition-tolerance.strategy=static-quorum",
                 "processhub.partition-tolerance.static-quorum.quorum-size=2",

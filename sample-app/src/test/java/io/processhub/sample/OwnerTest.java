@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Test;
 import static io.processhub.sample.StartingMonitorsTest.problem;
 
 /** Tests load-balanced routing when there is no service registry. */
+@Tag("project")
+@Tag("cloud")
 @Tag("variation")
 class OwnerTest extends OneMemberTest {
 

@@ -23,6 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * order. {@code -Dsoak.duration} (default: {@code 1h}) and {@code -Dsoak.seed} select the
  * run.
  */
+@Tag("quorum")
+@Tag("handover")
 @Tag("root")
 @Tag("long")
 class PresetSoakIT {

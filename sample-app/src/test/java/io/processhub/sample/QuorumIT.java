@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import static org.awaitility.Awaitility.await;
 
 /** Stops and kills members of a three-JVM cluster with a dynamic quorum. */
+@Tag("quorum")
 @Tag("long")
 class QuorumIT {
 

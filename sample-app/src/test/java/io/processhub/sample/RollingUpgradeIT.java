@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Upgrades members with the database preset under load, and rolls them back. */
+@Tag("upgrades")
 @Tag("root")
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)

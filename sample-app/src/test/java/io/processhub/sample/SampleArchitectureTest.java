@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+@Tag("project")
 @Tag("variation")
 class SampleArchitectureTest {
 

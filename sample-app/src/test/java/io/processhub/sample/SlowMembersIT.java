@@ -40,6 +40,9 @@ import static org.awaitility.Awaitility.await;
  * time is only compared with a timeout or with the length of a fault, to show which
  * mechanism acted.
  */
+@Tag("quorum")
+@Tag("database")
+@Tag("cluster")
 @Tag("root")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class SlowMembersIT {

@@ -10,6 +10,8 @@ import org.springframework.test.context.TestPropertySource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the active-passive profile together with a database. */
+@Tag("project")
+@Tag("replicas")
 @TestPropertySource(properties = { "spring.profiles.active=active-passive", "processhub.durability.store=jdbc",
         "sample.database=jdbc:h2:mem:standby;DB_CLOSE_DELAY=-1", "spring.application.name=standby-database-test" })
 @Tag("extended")

@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests monitors with a warm standby on three member JVMs. */
+@Tag("replicas")
 @Tag("long")
 class StandbyIT {
 

@@ -22,6 +22,9 @@ import static org.awaitility.Awaitility.await;
  * Tests starting a member as a user would: from the jar with default settings, and with
  * the documented Compose file.
  */
+@Tag("cluster")
+@Tag("quorum")
+@Tag("project")
 class StartIT {
 
     @Test

@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("project")
+@Tag("supervision")
 @Tag("variation")
 class StartingMonitorsTest extends OneMemberTest {
 

@@ -15,6 +15,8 @@ import static org.awaitility.Awaitility.await;
 /**
  * Verifies that the monitors' state survives a kill during a join.
  */
+@Tag("state")
+@Tag("handover")
 @Tag("long")
 class StateIT {
 

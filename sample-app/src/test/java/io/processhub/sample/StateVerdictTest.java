@@ -6,11 +6,13 @@ import java.util.stream.IntStream;
 
 import io.processhub.sample.Fault.StateLoss;
 import io.processhub.sample.Target.State;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that the fault suite detects lost and outdated states. */
+@Tag("project")
 class StateVerdictTest {
 
     private static final State EMPTY = new State(0, 0);

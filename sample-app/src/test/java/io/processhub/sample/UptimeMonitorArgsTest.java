@@ -3,6 +3,7 @@ package io.processhub.sample;
 import java.time.Duration;
 
 import io.processhub.sample.UptimeMonitor.Args;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+@Tag("project")
 class UptimeMonitorArgsTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.processhub.sample.UptimeMonitor.Args;
 import io.processhub.test.ChildTestKit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
@@ -19,6 +20,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a monitor without an application context or a cluster. */
+@Tag("project")
+@Tag("test-kits")
 class UptimeMonitorTest {
 
     private static final SampleProperties PROPERTIES = new SampleProperties(false, Duration.ofSeconds(10),

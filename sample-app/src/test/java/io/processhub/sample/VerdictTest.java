@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 import io.processhub.sample.Verdict.Span;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Verifies that {@link Verdict} detects each kind of violation in synthetic recordings.
  */
+@Tag("project")
 class VerdictTest {
 
     private static final Duration INTERVAL = Duration.ofMillis(100);

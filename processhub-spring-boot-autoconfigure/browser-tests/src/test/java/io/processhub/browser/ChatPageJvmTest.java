@@ -25,6 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Uses the manual's chat in a browser, on two members that have their own JVMs. */
+@Tag("watches")
+@Tag("messages")
 @Tag("extended")
 @Tag("long")
 class ChatPageJvmTest {

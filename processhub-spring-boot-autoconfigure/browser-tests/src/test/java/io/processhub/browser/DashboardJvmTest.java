@@ -33,6 +33,9 @@ import static org.awaitility.Awaitility.await;
  * member has its own JVM, so that it can be killed. Screenshots are saved to
  * {@code target/screenshots}.
  */
+@Tag("actuator")
+@Tag("supervision")
+@Tag("schedules")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")

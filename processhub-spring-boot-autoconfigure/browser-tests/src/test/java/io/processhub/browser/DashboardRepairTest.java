@@ -25,6 +25,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Repairs an unreadable entity and its dead letters in the dashboard, by keyboard. */
+@Tag("actuator")
+@Tag("entities")
+@Tag("messages")
 @Tag("extended")
 class DashboardRepairTest {
 

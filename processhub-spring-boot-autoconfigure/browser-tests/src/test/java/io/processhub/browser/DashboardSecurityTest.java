@@ -32,6 +32,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 /** Uses the dashboard behind Spring Security's form login, with CSRF protection on. */
+@Tag("actuator")
+@Tag("security")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("extended")
 class DashboardSecurityTest {

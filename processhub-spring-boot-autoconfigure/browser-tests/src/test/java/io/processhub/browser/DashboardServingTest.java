@@ -18,6 +18,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests when and where the dashboard is served, on a single member. */
+@Tag("actuator")
 @ExtendWith(OutputCaptureExtension.class)
 class DashboardServingTest {
 

@@ -34,6 +34,9 @@ import org.springframework.web.bind.annotation.RestController;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests controllers that use the hub on Netty's event loops. */
+@Tag("calls")
+@Tag("watches")
+@Tag("messages")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("variation")
 class WebFluxTest {

@@ -26,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the auction from the manual. */
+@Tag("entities")
 @Tag("variation")
 class AuctionClusterTest {
 

@@ -28,6 +28,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the chat from the manual, and reads its events as a browser does. */
+@Tag("watches")
+@Tag("messages")
+@Tag("test-kits")
 class ChatClusterTest {
 
     private static final String END = "";

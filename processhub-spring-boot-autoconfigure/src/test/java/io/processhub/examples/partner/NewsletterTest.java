@@ -13,6 +13,7 @@ import io.processhub.MessagePostponedException.Extent;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.test.ChildTestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Runs the manual's examples of groups, postponements and pauses in the kit for single
  * children.
  */
+@Tag("messages")
+@Tag("test-kits")
 class NewsletterTest {
 
     @Test

@@ -21,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the examples of the guide to slow services. */
+@Tag("messages")
 @Tag("extended")
 class PartnerClusterTest {
 

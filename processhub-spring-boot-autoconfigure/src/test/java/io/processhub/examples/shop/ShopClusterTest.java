@@ -28,6 +28,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Runs the shop from the manual as a web application. */
+@Tag("messages")
+@Tag("watches")
+@Tag("transactions")
+@Tag("calls")
 @Tag("variation")
 class ShopClusterTest {
 

@@ -13,6 +13,7 @@ import io.processhub.MessageIncidentEvent;
 import io.processhub.support.H2Databases;
 import io.processhub.test.ChildTestKit;
 import io.processhub.test.SentMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -21,6 +22,9 @@ import org.springframework.transaction.support.TransactionOperations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs the shop from the manual in the kit for single children. */
+@Tag("messages")
+@Tag("transactions")
+@Tag("test-kits")
 class ShopTest {
 
     private final LedgerRepository ledger = (_, _) -> {

@@ -7,6 +7,7 @@ import io.processhub.State;
 import io.processhub.StateVersion;
 import io.processhub.test.ChildTestKit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +18,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * deployment and its rollback do.
  */
 // Each release has its own Balance.
+@Tag("state")
+@Tag("upgrades")
 @SuppressWarnings("SameNameButDifferent")
 class StateVersionsTest {
 

@@ -35,6 +35,9 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs hubs on stores that the application supplies. */
+@Tag("database")
+@Tag("state")
+@Tag("entities")
 class CustomStoreClusterTest {
 
     private static final String CUSTOM = "processhub.durability.store=custom";

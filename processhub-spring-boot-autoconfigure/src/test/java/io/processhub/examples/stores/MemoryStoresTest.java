@@ -7,8 +7,10 @@ import io.processhub.test.DurableStatesContract;
 import io.processhub.test.EntityStoreContract;
 import io.processhub.test.RegistryStoreContract;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the published contracts on the example stores. */
+@Tag("test-kits")
 class MemoryStoresTest {
 
     @Nested

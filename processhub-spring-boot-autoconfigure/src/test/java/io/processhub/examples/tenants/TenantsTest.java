@@ -36,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a child source that runs one child per row of a large tenant table. */
+@Tag("sources")
 @Tag("extended")
 class TenantsTest {
 

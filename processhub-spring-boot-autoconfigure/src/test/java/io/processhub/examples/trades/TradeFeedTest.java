@@ -5,10 +5,13 @@ import java.time.Duration;
 import io.processhub.examples.trades.TradeFeed.Args;
 import io.processhub.examples.trades.TradeFeed.Position;
 import io.processhub.test.ChildTestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("test-kits")
+@Tag("state")
 class TradeFeedTest {
 
     @Test

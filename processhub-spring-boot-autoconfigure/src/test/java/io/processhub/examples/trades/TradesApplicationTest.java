@@ -14,6 +14,8 @@ import org.springframework.test.context.bean.override.convention.TestBean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("test-kits")
+@Tag("calls")
 @Tag("variation")
 @SpringBootTest
 class TradesApplicationTest {

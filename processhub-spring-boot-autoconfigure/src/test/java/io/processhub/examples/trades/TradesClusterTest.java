@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("test-kits")
+@Tag("state")
 @Tag("extended")
 class TradesClusterTest {
 

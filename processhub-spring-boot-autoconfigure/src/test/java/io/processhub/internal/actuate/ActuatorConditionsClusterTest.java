@@ -40,6 +40,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the class path and property conditions of the Actuator auto-configurations. */
+@Tag("actuator")
+@Tag("configuration")
 @Tag("variation")
 class ActuatorConditionsClusterTest {
 

@@ -21,6 +21,8 @@ import org.springframework.util.StringUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the endpoint while a custom distribution strategy throws exceptions. */
+@Tag("actuator")
+@Tag("distribution")
 @Tag("extended")
 class BrokenDistributionClusterTest {
 

@@ -43,6 +43,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a child that reads from a server that never responds. */
+@Tag("actuator")
+@Tag("calls")
+@Tag("supervision")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class HangingChildClusterTest {

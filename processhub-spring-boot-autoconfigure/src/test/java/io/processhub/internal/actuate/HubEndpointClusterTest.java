@@ -9,6 +9,7 @@ import io.processhub.Scope;
 import io.processhub.support.Children;
 import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,8 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests the endpoint's read operations over HTTP, on three members with 10,000 children.
  */
+@Tag("actuator")
+@Tag("distribution")
 class HubEndpointClusterTest {
 
     private static final int CHILDREN = 10_000;

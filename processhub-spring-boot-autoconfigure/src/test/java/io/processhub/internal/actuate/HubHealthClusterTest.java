@@ -32,6 +32,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests for {@link HubHealthIndicator}. */
+@Tag("actuator")
+@Tag("quorum")
 class HubHealthClusterTest {
 
     private final ApplicationContextRunner runner = TestApplications.runner()

@@ -30,6 +30,10 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests the endpoint's write operations over HTTP, on three members with 1,000 children.
  */
+@Tag("actuator")
+@Tag("supervision")
+@Tag("handover")
+@Tag("distribution")
 @Tag("extended")
 class HubOperationsClusterTest {
 

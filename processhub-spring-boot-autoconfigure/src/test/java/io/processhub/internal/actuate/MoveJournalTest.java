@@ -8,6 +8,7 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent.ChildMoved;
 import io.processhub.ProcessHubEvent.ChildStarted;
 import io.processhub.ProcessHubEvent.MoveReason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.PayloadApplicationEvent;
@@ -15,6 +16,8 @@ import org.springframework.context.PayloadApplicationEvent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests for {@link MoveJournal}. Children of different hubs may have the same ID. */
+@Tag("actuator")
+@Tag("handover")
 class MoveJournalTest {
 
     private static final MemberId A = new MemberId("a#1");

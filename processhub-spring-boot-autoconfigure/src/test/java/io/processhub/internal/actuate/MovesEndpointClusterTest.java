@@ -29,6 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the list of recent moves over HTTP, on three members. */
+@Tag("actuator")
+@Tag("handover")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class MovesEndpointClusterTest {

@@ -4,12 +4,15 @@ import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.restart.QuarantineMark;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the explanation for a child that is suspected of crashing its members. */
+@Tag("actuator")
+@Tag("supervision")
 class PlacementReportTest {
 
     @ParameterizedTest

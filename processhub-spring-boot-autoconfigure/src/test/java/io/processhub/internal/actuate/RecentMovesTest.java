@@ -10,11 +10,14 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubEvent.ChildMoved;
 import io.processhub.ProcessHubEvent.MoveReason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests for {@link RecentMoves}. */
+@Tag("actuator")
+@Tag("handover")
 class RecentMovesTest {
 
     private static final MemberId A = new MemberId("a#1");

@@ -17,6 +17,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the endpoint, health, info and meters of an application with several hubs. */
+@Tag("actuator")
+@Tag("configuration")
 @Tag("extended")
 class SeveralHubsActuatorClusterTest {
 

@@ -28,6 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Stalled children of a real hub appear in its log, meters and health details. */
+@Tag("actuator")
+@Tag("supervision")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("long")
 class StalledChildrenActuatorClusterTest {

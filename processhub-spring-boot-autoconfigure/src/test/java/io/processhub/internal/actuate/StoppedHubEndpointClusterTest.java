@@ -15,6 +15,7 @@ import static io.processhub.internal.actuate.ActuatorCluster.HUB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the endpoint of a member whose hub is not running. */
+@Tag("actuator")
 @Tag("extended")
 class StoppedHubEndpointClusterTest {
 

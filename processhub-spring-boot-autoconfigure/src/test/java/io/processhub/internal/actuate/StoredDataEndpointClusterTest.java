@@ -57,6 +57,11 @@ import static org.awaitility.Awaitility.await;
  * Operates messages and entities over HTTP, on one member that shows values and one that
  * hides them.
  */
+@Tag("actuator")
+@Tag("messages")
+@Tag("entities")
+@Tag("erasure")
+@Tag("security")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("extended")
 class StoredDataEndpointClusterTest {

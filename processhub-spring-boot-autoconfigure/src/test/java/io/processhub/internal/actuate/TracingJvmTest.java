@@ -31,6 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the tracing of calls to children with Brave. */
+@Tag("actuator")
+@Tag("calls")
 class TracingJvmTest {
 
     private static ConfigurableApplicationContext start(String... properties) {

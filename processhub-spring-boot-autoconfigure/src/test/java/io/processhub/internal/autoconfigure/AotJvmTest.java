@@ -24,6 +24,7 @@ import org.springframework.context.aot.AbstractAotProcessor.Settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs an application that was processed ahead of time in a separate JVM. */
+@Tag("configuration")
 @Tag("long")
 class AotJvmTest {
 

@@ -47,6 +47,7 @@ import static org.assertj.core.api.Assertions.assertThatRuntimeException;
  * A property that selects beans and differs from its value during ahead-of-time
  * processing either takes effect or fails the start.
  */
+@Tag("configuration")
 @Tag("extended")
 class AotSwitchesClusterTest {
 

@@ -40,6 +40,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that the hub depends only on those parts of an application that it uses. */
+@Tag("configuration")
+@Tag("database")
 @Tag("variation")
 class ApplicationFaultsClusterTest {
 

@@ -14,6 +14,7 @@ import io.processhub.support.HazelcastMembers;
 import io.processhub.support.HazelcastMembers.OwnInstance;
 import io.processhub.support.TestApplications;
 import io.processhub.support.Ticker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -28,6 +29,8 @@ import org.springframework.core.env.Environment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests applications that use Hazelcast themselves. */
+@Tag("cluster")
+@Tag("configuration")
 class ApplicationHazelcastClusterTest {
 
     private final ApplicationContextRunner runnerWithoutBootsModule = TestApplications.runner()

@@ -47,6 +47,9 @@ import static org.awaitility.Awaitility.await;
  * Tests children that depend on resources that the application starts late and closes
  * early.
  */
+@Tag("supervision")
+@Tag("configuration")
+@Tag("handover")
 @Tag("extended")
 @Tag("scaled")
 class ApplicationLifecycleJvmTest {

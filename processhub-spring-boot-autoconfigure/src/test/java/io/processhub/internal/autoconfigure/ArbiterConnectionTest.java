@@ -45,6 +45,8 @@ import static org.awaitility.Awaitility.await;
  * Tests that the arbiter connects with the settings of the application's pool without
  * waiting for a pooled connection.
  */
+@Tag("database")
+@Tag("quorum")
 @Tag("extended")
 class ArbiterConnectionTest {
 

@@ -23,6 +23,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -43,6 +44,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /** Tests constraints on the methods of an entity that runs on another member. */
+@Tag("calls")
+@Tag("messages")
 class BeanValidationClusterTest {
 
     private static final TestApplications applications = TestApplications

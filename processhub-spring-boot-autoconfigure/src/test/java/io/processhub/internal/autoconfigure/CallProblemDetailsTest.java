@@ -3,6 +3,7 @@ package io.processhub.internal.autoconfigure;
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -11,6 +12,7 @@ import org.springframework.http.ResponseEntity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("calls")
 class CallProblemDetailsTest {
 
     @ParameterizedTest

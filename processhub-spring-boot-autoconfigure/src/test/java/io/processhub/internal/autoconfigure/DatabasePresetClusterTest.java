@@ -36,6 +36,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+@Tag("configuration")
+@Tag("database")
+@Tag("cluster")
 @ExtendWith(OutputCaptureExtension.class)
 class DatabasePresetClusterTest {
 

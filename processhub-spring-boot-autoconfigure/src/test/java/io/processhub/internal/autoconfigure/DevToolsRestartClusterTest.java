@@ -25,6 +25,8 @@ import static org.awaitility.Awaitility.await;
  * Simulates DevTools, which restarts an application in the same JVM with a new class
  * loader for the application's classes.
  */
+@Tag("configuration")
+@Tag("supervision")
 @Tag("variation")
 class DevToolsRestartClusterTest {
 

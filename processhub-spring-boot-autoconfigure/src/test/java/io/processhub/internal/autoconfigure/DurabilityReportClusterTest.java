@@ -38,6 +38,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests valid and invalid durability settings and their failure reports. */
+@Tag("configuration")
+@Tag("database")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class DurabilityReportClusterTest {

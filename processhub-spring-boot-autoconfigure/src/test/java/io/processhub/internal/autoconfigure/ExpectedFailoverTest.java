@@ -5,12 +5,15 @@ import java.time.Duration;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("quorum")
+@Tag("configuration")
 class ExpectedFailoverTest {
 
     @Test

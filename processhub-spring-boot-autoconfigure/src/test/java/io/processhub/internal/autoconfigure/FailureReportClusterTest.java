@@ -47,6 +47,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 /** Tests the failure reports of applications that cannot start. */
+@Tag("configuration")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("variation")
 class FailureReportClusterTest {

@@ -24,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Members with their own bind addresses that list each other by host name. The JVMs
  * resolve names from a file that the test changes.
  */
+@Tag("cluster")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
 @Tag("long")
 class HostNamesJvmTest {

@@ -23,6 +23,7 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.Ticker;
 import io.processhub.support.WebMember;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -37,6 +38,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests complete applications that use the starter, on loopback. */
+@Tag("supervision")
+@Tag("events")
+@Tag("sources")
 @ExtendWith(OutputCaptureExtension.class)
 class HubContextClusterTest {
 

@@ -23,6 +23,7 @@ import io.processhub.runtime.StoredState;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests which connections the stores use for each kind of {@code DataSource}. */
+@Tag("database")
 @ExtendWith(OutputCaptureExtension.class)
 class HubDataSourcesTest {
 

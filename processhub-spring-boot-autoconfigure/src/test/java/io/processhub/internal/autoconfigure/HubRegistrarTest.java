@@ -2,6 +2,7 @@ package io.processhub.internal.autoconfigure;
 
 import java.util.Map;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -14,6 +15,8 @@ import org.springframework.core.env.MapPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("security")
+@Tag("configuration")
 @ExtendWith(OutputCaptureExtension.class)
 class HubRegistrarTest {
 

@@ -18,6 +18,7 @@ import io.processhub.internal.autoconfigure.properties.ClusterProperties;
 import io.processhub.internal.runtime.HostAddress;
 import io.processhub.internal.runtime.MemberDirectory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -36,6 +37,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests the Hazelcast join configuration that {@link JoinConfigurer} creates. */
+@Tag("cluster")
+@Tag("configuration")
 class JoiningClusterTest {
 
     private static final String MEMBERS = "join.members=10.0.0.1:5701";

@@ -10,6 +10,7 @@ import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.StaticQuorum;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+@Tag("quorum")
+@Tag("configuration")
 class LeaseCheckTest {
 
     private static final PartitionToleranceStrategy QUORUM = new StaticQuorum(2, false);

@@ -46,6 +46,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the configuration of quorum strategies, leases and heartbeats. */
+@Tag("quorum")
+@Tag("configuration")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("variation")
 class PartitionToleranceClusterTest {

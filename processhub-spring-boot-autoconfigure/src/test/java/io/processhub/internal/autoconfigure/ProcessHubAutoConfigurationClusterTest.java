@@ -25,6 +25,7 @@ import io.processhub.support.TwoHubsApplication;
 import io.processhub.synchronization.Gossip;
 import io.processhub.synchronization.PubSub;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,7 @@ import org.springframework.core.task.AsyncTaskExecutor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.throwable;
 
+@Tag("configuration")
 class ProcessHubAutoConfigurationClusterTest {
 
     private final TestCluster cluster = new TestCluster();

@@ -28,6 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that the cluster secret controls which members can join. */
+@Tag("security")
+@Tag("cluster")
 @ExtendWith(OutputCaptureExtension.class)
 class SecretClusterTest {
 

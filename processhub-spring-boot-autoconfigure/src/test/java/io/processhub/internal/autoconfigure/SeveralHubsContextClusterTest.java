@@ -32,6 +32,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests complete applications with several hubs, on loopback. */
+@Tag("configuration")
+@Tag("events")
 class SeveralHubsContextClusterTest {
 
     private static final int CHILDREN = 60;

@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 /** Tests the failure reports of applications with several hubs. */
+@Tag("configuration")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class SeveralHubsFailureClusterTest {

@@ -29,6 +29,9 @@ import static org.awaitility.Awaitility.await;
  * Tests that each hub has its own maps, with its own durability and split-brain
  * protection.
  */
+@Tag("configuration")
+@Tag("cluster")
+@Tag("database")
 @Tag("extended")
 class SeveralHubsMapsClusterTest {
 

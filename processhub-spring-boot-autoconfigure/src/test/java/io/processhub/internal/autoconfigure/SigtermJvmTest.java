@@ -55,6 +55,8 @@ import static org.awaitility.Awaitility.await;
 /**
  * Sends SIGTERM to a JVM that has SQL statements, a web request and a call in progress.
  */
+@Tag("supervision")
+@Tag("calls")
 @Tag("extended")
 class SigtermJvmTest {
 

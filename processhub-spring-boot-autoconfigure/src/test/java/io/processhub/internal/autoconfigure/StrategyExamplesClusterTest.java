@@ -32,6 +32,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the documentation's example strategies, one of each kind, in an application. */
+@Tag("distribution")
+@Tag("handover")
+@Tag("replicas")
+@Tag("quorum")
+@Tag("cluster")
 @Tag("extended")
 class StrategyExamplesClusterTest {
 

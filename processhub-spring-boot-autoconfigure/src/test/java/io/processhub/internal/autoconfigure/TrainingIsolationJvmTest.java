@@ -44,6 +44,8 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests training runs of an application that reports the calls to its beans. */
+@Tag("configuration")
+@Tag("cluster")
 @Tag("extended")
 class TrainingIsolationJvmTest {
 

@@ -22,6 +22,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests JVMs that only refresh their context while a live member is running. */
+@Tag("configuration")
+@Tag("cluster")
 @Tag("long")
 class TrainingRunJvmTest {
 

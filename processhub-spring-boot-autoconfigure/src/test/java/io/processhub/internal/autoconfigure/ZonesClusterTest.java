@@ -38,6 +38,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests {@code processhub.cluster.zone} with real members. */
+@Tag("cluster")
+@Tag("state")
+@Tag("replicas")
+@Tag("distribution")
 class ZonesClusterTest {
 
     private static final List<String> IDS = IntStream.range(0, 300).mapToObj((i) -> "child-" + i).toList();

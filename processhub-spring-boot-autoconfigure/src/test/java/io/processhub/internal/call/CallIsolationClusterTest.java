@@ -45,6 +45,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A child's code sees its own caller's propagated context and nothing else. */
+@Tag("calls")
+@Tag("security")
 @Tag("variation")
 class CallIsolationClusterTest {
 

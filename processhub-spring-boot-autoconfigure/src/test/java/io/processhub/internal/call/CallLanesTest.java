@@ -42,6 +42,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests how calls are routed, and how returned or unanswered calls are handled. */
+@Tag("calls")
 class CallLanesTest {
 
     private static final ChildKey KEY = ChildKey.of("k");

@@ -34,6 +34,8 @@ import static org.awaitility.Awaitility.await;
  * completes once or fails with a reason, no call is executed twice, each caller's calls
  * stay in order, and every successful call was executed.
  */
+@Tag("calls")
+@Tag("handover")
 @Tag("extended")
 @Tag("scaled")
 class CallStreamClusterTest {

@@ -11,6 +11,7 @@ import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.MDC;
@@ -21,6 +22,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the propagation of the caller's thread-local context to a child. */
+@Tag("calls")
 class CallerContextClusterTest {
 
     private static final ThreadLocal<String> TENANT = new ThreadLocal<>();

@@ -36,6 +36,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests calls to children that have an active replica and a standby. */
+@Tag("calls")
+@Tag("replicas")
 @Tag("variation")
 class CallsToReplicasClusterTest {
 

@@ -35,6 +35,7 @@ import static org.awaitility.Awaitility.await;
  * Tests the results and failures of calls to children, on two members that all tests
  * share.
  */
+@Tag("calls")
 class ChildCallsClusterTest {
 
     private static final RestartPolicy FAST = new RestartPolicy(RestartPolicy.Mode.PERMANENT, 2, Duration.ofMinutes(1),

@@ -40,6 +40,7 @@ import static org.awaitility.Awaitility.await;
  * Tests cycles of calls between children on two members. The calls have a timeout of an
  * hour, so only deadlock detection can end them.
  */
+@Tag("calls")
 class DeadlockClusterTest {
 
     private static final Duration HOUR = Duration.ofHours(1);

@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Simulates children that start one call per millisecond, in order, and skip the expired
  * ones.
  */
+@Tag("calls")
 class LoadSheddingTest {
 
     private static final long MILLI = 1_000_000;

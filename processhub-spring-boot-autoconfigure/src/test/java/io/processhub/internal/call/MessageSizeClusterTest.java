@@ -16,12 +16,14 @@ import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests the message size limit on two members in this JVM. */
+@Tag("calls")
 class MessageSizeClusterTest {
 
     private static final String LIMIT = " bytes (expected: at most 2048, which is processhub.max-message-size)";

@@ -33,6 +33,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * Tests that a child receives the same polymorphic messages from local and remote
  * callers.
  */
+@Tag("calls")
+@Tag("state")
 @Tag("variation")
 class PolymorphicMessagesClusterTest {
 

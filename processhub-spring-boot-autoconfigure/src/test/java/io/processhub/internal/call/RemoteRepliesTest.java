@@ -9,11 +9,13 @@ import io.processhub.ChildKey;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.protocol.CallMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests when a remote caller receives an acknowledgement of its calls. */
+@Tag("calls")
 class RemoteRepliesTest {
 
     private static final ChildKey KEY = ChildKey.of("k");

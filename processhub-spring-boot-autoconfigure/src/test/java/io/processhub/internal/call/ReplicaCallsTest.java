@@ -11,11 +11,14 @@ import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.OutgoingCall;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests calls to specific replicas while the caller's member rejoins after a pause. */
+@Tag("calls")
+@Tag("replicas")
 class ReplicaCallsTest {
 
     private final List<OutgoingCall> sent = new ArrayList<>();

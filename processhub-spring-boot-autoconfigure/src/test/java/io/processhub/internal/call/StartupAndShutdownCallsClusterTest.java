@@ -34,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests calls to children while the application is starting or shutting down. */
+@Tag("calls")
 @Tag("extended")
 class StartupAndShutdownCallsClusterTest {
 

@@ -30,12 +30,15 @@ import io.processhub.support.MemoryStateStore;
 import io.processhub.support.Tally;
 import io.processhub.support.TestChildTypes;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the promotion and demotion of a replica with controlled timing. */
+@Tag("replicas")
+@Tag("state")
 class ActingClaimTest {
 
     private static final ChildSpec SPEC = ChildSpec.of("a", "tally", null);

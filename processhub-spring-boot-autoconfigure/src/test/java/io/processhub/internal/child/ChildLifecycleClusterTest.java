@@ -31,6 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests how children start, fail and end in a Spring Boot application. */
+@Tag("supervision")
+@Tag("calls")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("variation")
 class ChildLifecycleClusterTest {

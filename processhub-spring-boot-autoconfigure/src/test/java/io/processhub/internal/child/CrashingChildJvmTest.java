@@ -46,6 +46,7 @@ import static org.awaitility.Awaitility.await;
  * A child crashes the JVMs of other members. The last member runs in the JVM of the test,
  * where the child only reports that it was started.
  */
+@Tag("supervision")
 @Tag("extended")
 class CrashingChildJvmTest {
 

@@ -8,12 +8,15 @@ import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.progress.ClaimStatus;
 import io.processhub.internal.time.MonotonicClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests whether an incarnation may act while its member's lease has expired. */
+@Tag("supervision")
+@Tag("quorum")
 class ExecutionStateTest {
 
     private final MonotonicClock clock = new MonotonicClock();

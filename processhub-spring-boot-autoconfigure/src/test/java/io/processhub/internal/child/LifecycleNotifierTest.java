@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.processhub.ChildSpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("supervision")
 class LifecycleNotifierTest {
 
     /**

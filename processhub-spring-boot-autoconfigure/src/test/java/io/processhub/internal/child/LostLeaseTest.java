@@ -53,6 +53,7 @@ import io.processhub.support.Tally;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -64,6 +65,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** An entity continues on a member that was frozen, possibly throughout an erasure. */
+@Tag("quorum")
+@Tag("entities")
+@Tag("messages")
+@Tag("transactions")
+@Tag("erasure")
 class LostLeaseTest {
 
     private final CompletableFuture<Boolean> construction = new CompletableFuture<>();

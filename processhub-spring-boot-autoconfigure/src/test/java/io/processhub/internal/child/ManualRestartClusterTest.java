@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 /** Tests manual restarts, requested from any member. */
+@Tag("supervision")
 @Tag("extended")
 class ManualRestartClusterTest {
 

@@ -51,6 +51,8 @@ import static org.awaitility.Awaitility.await;
  * Tests when a stop interrupts a child. Children have a grace period of one hour, so a
  * test that waits for it by mistake fails.
  */
+@Tag("supervision")
+@Tag("handover")
 class OrderlyStopClusterTest {
 
     private static final Duration WAIT = Duration.ofSeconds(20);

@@ -58,6 +58,10 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 /** Pauses, resumes and ends children on real members. */
+@Tag("supervision")
+@Tag("state")
+@Tag("schedules")
+@Tag("entities")
 class PauseClusterTest {
 
     @Tag("extended")

@@ -14,12 +14,14 @@ import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.support.TestChildTypes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests beans that are created before a migration. */
+@Tag("handover")
 class PrewarmedBeansTest {
 
     private static final ChildSpec SPEC = ChildSpec.of("a", "idle", null);

@@ -8,11 +8,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.processhub.ChildKey;
 import io.processhub.Role;
 import io.processhub.RoleAware;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("replicas")
 class RoleSignalsTest {
 
     private final List<Role> delivered = new CopyOnWriteArrayList<>();

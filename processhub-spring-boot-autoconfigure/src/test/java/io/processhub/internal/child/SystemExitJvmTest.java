@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests children that call {@code System.exit}, although the JVM's shutdown waits for
  * children to end.
  */
+@Tag("supervision")
 @Tag("long")
 class SystemExitJvmTest {
 

@@ -1,5 +1,6 @@
 package io.processhub.internal.child;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -7,6 +8,7 @@ import reactor.core.publisher.Mono;
 import static org.awaitility.Awaitility.await;
 
 /** Also detects a version of Reactor whose stack frames have changed. */
+@Tag("supervision")
 class ThreadActivityTest {
 
     @Test

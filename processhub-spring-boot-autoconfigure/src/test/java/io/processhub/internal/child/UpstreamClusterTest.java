@@ -33,6 +33,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests children that connect to an upstream which is slow or admits few connections. */
+@Tag("supervision")
+@Tag("actuator")
 class UpstreamClusterTest {
 
     /** The times of all connection attempts, in milliseconds. */

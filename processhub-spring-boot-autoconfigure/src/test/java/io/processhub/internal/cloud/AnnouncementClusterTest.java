@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import com.netflix.appinfo.ApplicationInfoManager;
 import com.netflix.appinfo.InstanceInfo;
 import io.processhub.Hub;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -23,6 +24,8 @@ import org.springframework.context.ApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that the member's address is published to service registries. */
+@Tag("cloud")
+@Tag("cluster")
 @ExtendWith(OutputCaptureExtension.class)
 class AnnouncementClusterTest {
 

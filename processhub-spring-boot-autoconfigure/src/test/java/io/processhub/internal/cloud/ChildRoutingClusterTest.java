@@ -12,6 +12,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.cloud.ChildRoutingSupplier;
 import io.processhub.support.SleepingChild;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
@@ -44,6 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests which service instance receives a request for a child. The first instance is this
  * member.
  */
+@Tag("cloud")
 class ChildRoutingClusterTest {
 
     private static final int MEMBER = 8080;

@@ -48,6 +48,8 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests members that start concurrently and find each other through a service registry.
  */
+@Tag("cloud")
+@Tag("cluster")
 class DiscoveryJoinClusterTest {
 
     /** Each member has a separate port range, so that none is found by probing ports. */

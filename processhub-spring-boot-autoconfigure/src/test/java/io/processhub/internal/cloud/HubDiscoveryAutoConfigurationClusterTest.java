@@ -6,6 +6,7 @@ import java.util.List;
 import io.processhub.Hub;
 import io.processhub.internal.runtime.HostAddress;
 import io.processhub.internal.runtime.MemberDirectory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,8 @@ import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests for {@link HubDiscoveryAutoConfiguration}. */
+@Tag("cloud")
+@Tag("configuration")
 class HubDiscoveryAutoConfigurationClusterTest {
 
     private static final String MODE = "processhub.cluster.join.mode=";

@@ -22,11 +22,13 @@ import io.processhub.internal.registry.RegistryView;
 import io.processhub.migration.ColdSwap;
 import io.processhub.redundancy.Singularity;
 import io.processhub.synchronization.PubSub;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests a single member whose partition tolerance strategy throws. */
+@Tag("quorum")
 class BrokenQuorumTest {
 
     private static final Member SELF = CoordinatorHarness.A;

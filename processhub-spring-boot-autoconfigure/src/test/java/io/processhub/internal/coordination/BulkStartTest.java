@@ -7,11 +7,13 @@ import io.processhub.ChildError;
 import io.processhub.StartResult;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that a start of many durable children is paced by their completions. */
+@Tag("supervision")
 class BulkStartTest {
 
     private static final int CHILDREN = 6 * PendingStart.DURABLE_WINDOW.get();

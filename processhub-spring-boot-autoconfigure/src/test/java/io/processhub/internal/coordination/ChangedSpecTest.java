@@ -13,11 +13,13 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.migration.HotSwap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests updating the spec of a running child. */
+@Tag("supervision")
 class ChangedSpecTest {
 
     private static final ChildSpec CHILD = CoordinatorHarness.spec(0);

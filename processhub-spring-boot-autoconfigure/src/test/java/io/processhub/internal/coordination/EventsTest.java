@@ -18,6 +18,7 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.redundancy.Replication;
 import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -28,6 +29,7 @@ import static io.processhub.internal.coordination.CoordinatorHarness.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the events that a member publishes. */
+@Tag("events")
 class EventsTest {
 
     @Test

@@ -10,11 +10,13 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.MajorityQuorum;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests a single member whose lease has expired, for example during a pause. */
+@Tag("quorum")
 class ExpiredLeaseTest {
 
     private final CoordinatorHarness one = CoordinatorHarness.under(new MajorityQuorum(1, true));

@@ -16,6 +16,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.redundancy.Replication;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -24,6 +25,9 @@ import static io.processhub.internal.coordination.CoordinatorHarness.ownedBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the relocation of children that fail on their owner. */
+@Tag("supervision")
+@Tag("handover")
+@Tag("replicas")
 class FailedChildRelocatorTest {
 
     private static final RestartPolicy RELOCATE = CoordinatorHarness.TWO_RESTARTS

@@ -5,11 +5,14 @@ import io.processhub.Claim;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests children that are fenced although no other member has claimed them. */
+@Tag("supervision")
+@Tag("quorum")
 class FencedChildTest {
 
     private static final ChildKey KEY = CoordinatorHarness.spec(0).key();

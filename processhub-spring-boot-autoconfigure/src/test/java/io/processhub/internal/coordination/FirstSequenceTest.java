@@ -18,6 +18,7 @@ import io.processhub.migration.ColdSwap;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Singularity;
 import io.processhub.synchronization.PubSub;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests the request sequence numbers of a member that starts at the address of one that
  * has just stopped.
  */
+@Tag("cluster")
 class FirstSequenceTest {
 
     private static final long FIRST = 1L << 40;

@@ -10,6 +10,7 @@ import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.migration.ColdSwap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -17,6 +18,7 @@ import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests how a joining member obtains its initial copy of the registry. */
+@Tag("cluster")
 class FirstSyncTest {
 
     private static final Member C = CoordinatorHarness.member("c");

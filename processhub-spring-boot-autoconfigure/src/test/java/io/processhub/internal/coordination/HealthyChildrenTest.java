@@ -8,10 +8,12 @@ import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("supervision")
 class HealthyChildrenTest {
 
     private static ChildRecord record(ChildSpec spec) {

@@ -12,6 +12,7 @@ import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.MajorityQuorum;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * cannot accept that set, and would stay excluded unless the oldest member proposes a
  * higher ballot.
  */
+@Tag("quorum")
 class HigherBallotTest {
 
     private static final Term LATER = new Term(Long.MAX_VALUE / 2, "z", 0);

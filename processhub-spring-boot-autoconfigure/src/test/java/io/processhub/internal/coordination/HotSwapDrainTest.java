@@ -13,6 +13,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import io.processhub.migration.HotSwap;
 import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests a hot swap during a drain when the new owner does not cooperate. The state is
  * still saved, because that needs no other member.
  */
+@Tag("handover")
 class HotSwapDrainTest {
 
     private static final ChildKey KEY = CoordinatorHarness.spec(0).key();

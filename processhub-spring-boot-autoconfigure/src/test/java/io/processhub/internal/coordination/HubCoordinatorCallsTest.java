@@ -17,6 +17,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.Message;
 import io.processhub.redundancy.Replication;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests how a coordinator handles start and stop requests from the application and from
  * other members.
  */
+@Tag("supervision")
 class HubCoordinatorCallsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

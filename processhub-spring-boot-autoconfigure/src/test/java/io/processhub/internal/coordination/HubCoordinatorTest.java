@@ -20,6 +20,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -31,6 +32,10 @@ import static io.processhub.internal.coordination.CoordinatorHarness.specs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests a single coordinator. The simulation covers the interaction of several. */
+@Tag("supervision")
+@Tag("handover")
+@Tag("quorum")
+@Tag("events")
 class HubCoordinatorTest {
 
     private static final ChildSpec CHILD = spec(0);

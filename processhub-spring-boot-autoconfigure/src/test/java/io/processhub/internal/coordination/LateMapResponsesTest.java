@@ -35,6 +35,7 @@ import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Singularity;
 import io.processhub.restart.ExitReason;
 import io.processhub.synchronization.PubSub;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +44,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests a single coordinator with registry map responses that are late or lost. */
+@Tag("supervision")
+@Tag("cluster")
 class LateMapResponsesTest {
 
     private static final ChildKey KEY = ChildKey.of("k");

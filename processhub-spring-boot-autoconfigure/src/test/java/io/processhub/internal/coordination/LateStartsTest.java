@@ -11,11 +11,13 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests starts that take effect after they were reported as timed out. */
+@Tag("supervision")
 class LateStartsTest {
 
     private static final ChildSpec CHILD = CoordinatorHarness.spec(0);

@@ -11,6 +11,7 @@ import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the hello handshake, including several members that join at once. */
+@Tag("cluster")
 class MembershipHandshakeTest {
 
     private static final Member C = CoordinatorHarness.member("c");

@@ -19,6 +19,7 @@ import io.processhub.migration.HotSwap;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -28,6 +29,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests manual moves of replicas. */
+@Tag("replicas")
+@Tag("handover")
 class MovedReplicaTest {
 
     private static final Member C = CoordinatorHarness.member("c");

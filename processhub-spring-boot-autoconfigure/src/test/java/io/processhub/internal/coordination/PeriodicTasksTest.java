@@ -11,6 +11,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import io.processhub.synchronization.PubSub;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.B;
@@ -18,6 +19,7 @@ import static io.processhub.internal.coordination.CoordinatorHarness.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the periodic tasks of an idle member. */
+@Tag("cluster")
 class PeriodicTasksTest {
 
     private static final Duration SYNC_INTERVAL = new PubSub().syncInterval();

@@ -12,6 +12,7 @@ import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.protocol.RegistryCommand.Promote;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests the promote command. Null checking is off because an unexpected {@code null}
  * fails the test anyway.
  */
+@Tag("replicas")
 @NullUnmarked
 class PromoteTest {
 

@@ -9,6 +9,7 @@ import io.processhub.ProcessHubEvent.RedistributionEnded;
 import io.processhub.ProcessHubEvent.RedistributionStarted;
 import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -16,6 +17,8 @@ import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the events and status of a redistribution after a membership change. */
+@Tag("handover")
+@Tag("events")
 class RebalancingTest {
 
     private static final Member C = CoordinatorHarness.member("c");

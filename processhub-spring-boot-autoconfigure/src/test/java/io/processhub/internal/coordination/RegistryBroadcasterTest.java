@@ -31,6 +31,7 @@ import io.processhub.migration.ColdSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Singularity;
 import io.processhub.synchronization.Gossip;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests how one member of a ten-member cluster broadcasts registry updates. */
+@Tag("cluster")
 class RegistryBroadcasterTest {
 
     private static final Duration INTERVAL = Gossip.DEFAULT_INTERVAL;

@@ -20,6 +20,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -30,6 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests durable children that are restored after a full cluster restart, and writes that
  * the store rejects.
  */
+@Tag("supervision")
+@Tag("database")
 class RestoredChildrenTest {
 
     private static final Duration SETTLE = RecoverySettings.DEFAULT.settle();

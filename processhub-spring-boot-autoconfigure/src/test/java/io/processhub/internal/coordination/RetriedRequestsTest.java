@@ -13,12 +13,14 @@ import io.processhub.Json;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Ending;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests changes of a running child whose first registry command gets no response. */
+@Tag("supervision")
 class RetriedRequestsTest {
 
     private static final ChildSpec CHILD = CoordinatorHarness.specs(1).getFirst();

@@ -23,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the rollback of children whose busy owner starts them after the timeout. */
+@Tag("supervision")
 @Tag("variation")
 class RolledBackStartClusterTest {
 

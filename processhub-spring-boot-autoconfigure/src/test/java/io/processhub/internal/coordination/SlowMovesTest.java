@@ -18,6 +18,7 @@ import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -25,6 +26,7 @@ import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that children whose migration is slow or fails do not hold up the others. */
+@Tag("handover")
 class SlowMovesTest {
 
     private static final int CHILDREN = 100;

@@ -12,12 +12,14 @@ import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.StallStep;
 import io.processhub.support.SmallSizes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests requests whose responses take much longer than usual. */
+@Tag("supervision")
 class SlowResponsesTest {
 
     private static final ChildSpec CHILD = CoordinatorHarness.spec(0);

@@ -6,6 +6,7 @@ import java.util.List;
 import io.processhub.Claim;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -14,6 +15,7 @@ import static io.processhub.internal.coordination.CoordinatorHarness.specs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Checks which children the registry shows as starting, and what that costs. */
+@Tag("supervision")
 class SlowStartsTest {
 
     private static final int CHILDREN = 1000;

@@ -14,11 +14,14 @@ import io.processhub.internal.protocol.StallStep;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.MajorityQuorum;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Children that should run and do not are logged, counted and retried after 30 s. */
+@Tag("supervision")
+@Tag("actuator")
 class StalledChildrenTest {
 
     private static void pass(CoordinatorHarness one, int seconds, Runnable eachStep) {

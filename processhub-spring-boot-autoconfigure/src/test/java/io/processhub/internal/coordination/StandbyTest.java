@@ -20,6 +20,7 @@ import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -29,6 +30,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the active or standby replica on member a, while b holds the other replica. */
+@Tag("replicas")
+@Tag("handover")
 class StandbyTest {
 
     private static final ChildSpec SPEC = CoordinatorHarness.spec(0);

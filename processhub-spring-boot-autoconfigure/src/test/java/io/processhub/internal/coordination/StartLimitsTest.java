@@ -19,6 +19,7 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.StallStep;
 import io.processhub.internal.restart.QuarantineMark;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -26,6 +27,7 @@ import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests member a while member b announces a start limit and issues the permits. */
+@Tag("supervision")
 class StartLimitsTest {
 
     private static final Member C = CoordinatorHarness.member("c");

@@ -21,6 +21,7 @@ import io.processhub.internal.registry.Scoreboard;
 import io.processhub.internal.registry.SynchronizationCalls;
 import io.processhub.migration.ColdSwap;
 import io.processhub.redundancy.Singularity;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests custom strategies that return {@code null} in violation of their contract. */
+@Tag("distribution")
+@Tag("cluster")
 class StrategyCallsTest {
 
     private static final ChildSpec CHILD = CoordinatorHarness.spec(0);

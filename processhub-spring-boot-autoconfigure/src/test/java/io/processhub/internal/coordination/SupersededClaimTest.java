@@ -10,9 +10,9 @@ import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.CoordinatorHarness.A;
 import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +20,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests children whose state has been opened under a higher epoch than that of their
  * claim.
  */
+@Tag("supervision")
+@Tag("quorum")
 class SupersededClaimTest {
 
     private static final ChildSpec CHILD = CoordinatorHarness.spec(0);

@@ -19,6 +19,7 @@ import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -29,6 +30,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests that takeovers have priority over migrations when there are more children than
  * one reconcile pass can handle.
  */
+@Tag("quorum")
+@Tag("handover")
+@Tag("replicas")
 class TakeoversFirstTest {
 
     private static final int OWN = 2 * Outbox.BATCH.get() + 1000;

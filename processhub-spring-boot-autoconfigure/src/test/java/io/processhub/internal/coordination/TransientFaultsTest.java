@@ -26,6 +26,7 @@ import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -35,6 +36,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that a transient event has no lasting effect on a member. */
+@Tag("supervision")
+@Tag("cluster")
 class TransientFaultsTest {
 
     private static final ChildSpec OURS = ownedBy(A, 100, A, B).getFirst();

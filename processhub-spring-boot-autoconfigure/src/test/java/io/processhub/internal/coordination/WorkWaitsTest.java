@@ -6,6 +6,7 @@ import java.util.List;
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -13,6 +14,7 @@ import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests how a move waits for the running work of its child. */
+@Tag("handover")
 class WorkWaitsTest {
 
     private static final int CHILDREN = 20;

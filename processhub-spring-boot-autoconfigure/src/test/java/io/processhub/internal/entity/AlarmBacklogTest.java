@@ -10,10 +10,12 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.store.DueAlarm;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("entities")
 class AlarmBacklogTest {
 
     private final AlarmBacklog backlog = new AlarmBacklog(8);

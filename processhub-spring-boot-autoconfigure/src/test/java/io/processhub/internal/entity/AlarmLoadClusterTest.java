@@ -48,6 +48,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests many alarms that are due at once, and what an operator sees when they fail. */
+@Tag("entities")
+@Tag("actuator")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("scaled")
 @Tag("variation")

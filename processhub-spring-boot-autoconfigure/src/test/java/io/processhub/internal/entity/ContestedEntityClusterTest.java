@@ -31,6 +31,9 @@ import static org.awaitility.Awaitility.await;
 /**
  * Under {@code divergence}, both sides of a partition can claim a durable entity's row.
  */
+@Tag("entities")
+@Tag("quorum")
+@Tag("transactions")
 @Tag("long")
 @ExtendWith(OutputCaptureExtension.class)
 class ContestedEntityClusterTest {

@@ -50,6 +50,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 /** Wallets are stored in a database, and carts in the cluster's memory. */
+@Tag("entities")
+@Tag("state")
+@Tag("transactions")
+@Tag("handover")
+@Tag("calls")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EntityClusterTest {
 

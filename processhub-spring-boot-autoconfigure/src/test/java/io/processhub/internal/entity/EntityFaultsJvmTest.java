@@ -25,6 +25,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Entities on three JVMs and PostgreSQL, checked from outside. The members log to
  * {@code target/entity-faults}.
  */
+@Tag("entities")
+@Tag("transactions")
+@Tag("quorum")
 @Tag("long")
 class EntityFaultsJvmTest {
 

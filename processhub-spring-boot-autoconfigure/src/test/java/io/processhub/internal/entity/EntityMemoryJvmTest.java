@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Calls many entities once each, and compares the heap after a tenth of them with the
  * heap after all. The heap is measured at once, without waiting for tombstones to expire.
  */
+@Tag("entities")
 @Tag("long")
 class EntityMemoryJvmTest {
 

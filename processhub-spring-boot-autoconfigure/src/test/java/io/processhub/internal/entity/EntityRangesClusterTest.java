@@ -31,6 +31,8 @@ import static org.awaitility.Awaitility.await;
 /**
  * Uses entities that their member has activated without the voters and the registry map.
  */
+@Tag("entities")
+@Tag("handover")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("extended")
 class EntityRangesClusterTest {

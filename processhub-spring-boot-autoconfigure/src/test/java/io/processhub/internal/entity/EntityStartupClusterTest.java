@@ -36,6 +36,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
+@Tag("entities")
+@Tag("configuration")
 @Tag("extended")
 class EntityStartupClusterTest {
 

@@ -65,6 +65,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /** Checks what children remember after partitions and after the loss of every copy. */
+@Tag("state")
+@Tag("quorum")
+@Tag("entities")
 @Tag("variation")
 class PartitionedStateClusterTest {
 

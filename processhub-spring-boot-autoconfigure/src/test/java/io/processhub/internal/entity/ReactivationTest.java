@@ -9,11 +9,13 @@ import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.BackgroundWork;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("entities")
 class ReactivationTest {
 
     @Test

@@ -41,6 +41,11 @@ import static org.awaitility.Awaitility.await;
  * Follows the manual's steps for renaming an entity type. {@code SnippetsTest} checks
  * that the manual has this SQL.
  */
+@Tag("entities")
+@Tag("upgrades")
+@Tag("database")
+@Tag("messages")
+@Tag("erasure")
 @Tag("long")
 class RenamedTypeClusterTest {
 

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Freezes one of two members that have the default strategies and no durable store. */
+@Tag("entities")
+@Tag("quorum")
 @Tag("long")
 class ResumedMemberJvmTest {
 

@@ -20,11 +20,13 @@ import io.processhub.internal.time.Time;
 import io.processhub.support.H2Databases;
 import io.processhub.support.ReadOnlyStateStore;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("entities")
 class RetentionSweepTest {
 
     private final List<ChildKey> stored = IntStream.range(1000, 3200)

@@ -28,6 +28,10 @@ import static org.assertj.core.api.Assertions.assertThat;
  * are a {@code Handover}, and odd ones have a {@code State}. The members log to
  * {@code target/rolling-upgrade}.
  */
+@Tag("upgrades")
+@Tag("entities")
+@Tag("transactions")
+@Tag("messages")
 @Tag("extended")
 @Tag("scaled")
 class RollingUpgradeJvmTest {

@@ -16,6 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Schedules on three JVMs under the {@code database} strategy. Each run inserts a row,
  * and the test checks the rows. The members log to {@code target/schedule-faults}.
  */
+@Tag("schedules")
+@Tag("quorum")
 @Tag("long")
 class ScheduleFaultsJvmTest {
 

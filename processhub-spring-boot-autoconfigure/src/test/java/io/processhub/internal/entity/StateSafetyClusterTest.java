@@ -37,6 +37,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Reads, failed calls and deletions must leave the right data behind. */
+@Tag("state")
+@Tag("entities")
+@Tag("transactions")
+@Tag("security")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("variation")
 class StateSafetyClusterTest {

@@ -32,6 +32,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Stored data whose type no member defines is reported, and waits for that type. */
+@Tag("entities")
+@Tag("actuator")
+@Tag("messages")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("variation")
 class UndefinedTypesClusterTest {

@@ -15,10 +15,13 @@ import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateStore;
 import io.processhub.test.TestClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("entities")
+@Tag("actuator")
 class UndefinedTypesTest {
 
     @Test

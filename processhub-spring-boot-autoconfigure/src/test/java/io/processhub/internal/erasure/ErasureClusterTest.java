@@ -48,6 +48,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Erases a tenant that has data in every place where the hub stores any. */
+@Tag("erasure")
+@Tag("messages")
+@Tag("entities")
 @Tag("extended")
 class ErasureClusterTest {
 

@@ -32,6 +32,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Erases a large tenant during its traffic, while a member is killed or frozen. */
+@Tag("erasure")
+@Tag("messages")
+@Tag("entities")
 @Tag("extended")
 @Tag("long")
 class ErasureJvmTest {

@@ -64,6 +64,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Checks what an erasure gives up, keeps, rejects and records. */
+@Tag("erasure")
+@Tag("messages")
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ErasureOutcomeClusterTest {

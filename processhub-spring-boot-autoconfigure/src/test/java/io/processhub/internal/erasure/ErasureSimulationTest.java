@@ -71,6 +71,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * requests and holds are real. The table and the receivers are simulated, and advance
  * before each statement and each round of requests.
  */
+@Tag("erasure")
+@Tag("messages")
+@Tag("entities")
 @Tag("scaled")
 class ErasureSimulationTest {
 

@@ -9,6 +9,7 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -18,6 +19,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("events")
 @ExtendWith(OutputCaptureExtension.class)
 class EventQueueTest {
 

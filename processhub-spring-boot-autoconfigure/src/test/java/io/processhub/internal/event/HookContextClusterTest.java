@@ -17,6 +17,7 @@ import io.processhub.HubProcess;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests hooks, event listeners and customizers that are defined as beans. */
+@Tag("events")
 class HookContextClusterTest {
 
     private final ApplicationContextRunner runner = TestApplications.runner().withUserConfiguration(Application.class);

@@ -22,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
+@Tag("events")
 class HooksTest {
 
     private Hooks hooks = new Hooks(Duration.ofMinutes(1));

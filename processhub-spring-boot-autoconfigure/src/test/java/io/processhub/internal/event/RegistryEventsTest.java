@@ -7,6 +7,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubEvent.ChildTakenOver;
 import io.processhub.ProcessHubEvent.RegistryInserted;
 import io.processhub.ProcessHubEvent.RegistryRemoved;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.ApplicationContext;
@@ -20,6 +21,7 @@ import org.springframework.context.event.EventListener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that registry events are published only if a listener subscribes to them. */
+@Tag("events")
 class RegistryEventsTest {
 
     private static boolean wants(Class<?> listener, Class<? extends ProcessHubEvent> kind) {

@@ -43,6 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that children resume from their checkpoints, on real Hazelcast members. */
+@Tag("state")
 @Tag("extended")
 class CheckpointClusterTest {
 

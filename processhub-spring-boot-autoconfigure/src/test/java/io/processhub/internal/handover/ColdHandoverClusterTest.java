@@ -25,6 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Moves a child that never saves a checkpoint between two members under cold swap. */
+@Tag("handover")
+@Tag("state")
 class ColdHandoverClusterTest {
 
     @Test

@@ -42,6 +42,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests children that migrate with their state, or stay because the handover fails. */
+@Tag("handover")
+@Tag("state")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class HandoverClusterTest {

@@ -41,6 +41,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests checkpoints that are taken after the member's lease has expired. */
+@Tag("state")
+@Tag("quorum")
 @Tag("extended")
 class LateCheckpointClusterTest {
 

@@ -22,6 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that the states of both instances of a child are merged after a partition. */
+@Tag("state")
+@Tag("quorum")
 @Tag("extended")
 class MergedStateClusterTest {
 

@@ -24,6 +24,7 @@ import io.processhub.internal.state.StateSettings;
 import io.processhub.support.TestApplications;
 import io.processhub.support.Ticker;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -36,6 +37,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests complete applications with stateful children. */
+@Tag("state")
+@Tag("handover")
+@Tag("configuration")
 class StateContextClusterTest {
 
     @AutoClose

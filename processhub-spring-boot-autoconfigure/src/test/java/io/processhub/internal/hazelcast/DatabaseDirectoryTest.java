@@ -16,6 +16,8 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("cluster")
+@Tag("database")
 @Tag("variation")
 class DatabaseDirectoryTest {
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the registry map contract against a map that is backed by a database. */
+@Tag("database")
 @NullUnmarked
 @Tag("extended")
 class DurableRegistryMapContractClusterTest extends RegistryMapContract {

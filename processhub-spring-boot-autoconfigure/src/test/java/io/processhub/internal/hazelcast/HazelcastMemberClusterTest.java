@@ -49,6 +49,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+@Tag("cluster")
+@Tag("security")
 @Tag("extended")
 class HazelcastMemberClusterTest {
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a brief network failure while partitions are migrating to a joining member. */
+@Tag("cluster")
 @Tag("long")
 class LostMigrationClusterTest {
 

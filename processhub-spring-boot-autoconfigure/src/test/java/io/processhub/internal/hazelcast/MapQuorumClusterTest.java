@@ -39,6 +39,8 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
  * Tests the split-brain protection that rejects registry writes when too few nodes are
  * connected.
  */
+@Tag("quorum")
+@Tag("cluster")
 @NullUnmarked
 @Tag("extended")
 class MapQuorumClusterTest {

@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that Hazelcast's migration thread does not delay a takeover. */
+@Tag("cluster")
 @Tag("extended")
 class MasterChangeClusterTest {
 

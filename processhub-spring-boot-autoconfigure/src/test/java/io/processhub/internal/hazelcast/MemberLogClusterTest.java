@@ -17,6 +17,7 @@ import io.processhub.support.FixedPlacement;
 import io.processhub.support.HazelcastMembers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests which Hazelcast messages are logged when the application's log levels suppress
  * nothing.
  */
+@Tag("cluster")
+@Tag("actuator")
 class MemberLogClusterTest {
 
     private static final String PARTITIONS = "com.hazelcast.internal.partition.operation.PromotionCommitOperation";

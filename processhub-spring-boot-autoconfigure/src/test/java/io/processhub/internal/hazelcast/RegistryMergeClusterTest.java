@@ -26,6 +26,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a split and merge of two members on Hazelcast's mock network. */
+@Tag("cluster")
+@Tag("quorum")
 @NullUnmarked
 @Tag("extended")
 class RegistryMergeClusterTest {

@@ -35,6 +35,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests Hazelcast members whose packets are all late. */
+@Tag("cluster")
+@Tag("calls")
 @Tag("extended")
 class SlowNetworkClusterTest {
 

@@ -43,6 +43,9 @@ import static org.awaitility.Awaitility.await;
  * Tests the merge of states written by both sides of a split, on Hazelcast's mock
  * network.
  */
+@Tag("state")
+@Tag("quorum")
+@Tag("cluster")
 @NullUnmarked
 @Tag("extended")
 class StateMergeClusterTest {

@@ -7,11 +7,14 @@ import java.util.concurrent.CompletableFuture;
 import io.processhub.internal.runtime.MemberTable;
 import io.processhub.internal.time.Time;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("cluster")
+@Tag("database")
 class TableHeartbeatTest {
 
     /** A table with the row of one other member. */

@@ -42,6 +42,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests all five kinds of strategy while they temporarily throw from every method. */
+@Tag("distribution")
+@Tag("handover")
+@Tag("replicas")
+@Tag("quorum")
+@Tag("cluster")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class BrokenStrategiesClusterTest {

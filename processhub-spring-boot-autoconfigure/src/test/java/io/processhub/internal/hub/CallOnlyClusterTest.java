@@ -20,6 +20,7 @@ import io.processhub.support.Counters.Worker;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +29,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a member that only calls, has no child types, and is older than all workers. */
+@Tag("cluster")
+@Tag("calls")
+@Tag("messages")
+@Tag("watches")
 class CallOnlyClusterTest {
 
     private static final String CALL_ONLY = "processhub.cluster.call-only=true";

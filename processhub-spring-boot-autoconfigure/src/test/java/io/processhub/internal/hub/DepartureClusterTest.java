@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("quorum")
+@Tag("database")
 @Tag("extended")
 class DepartureClusterTest {
 

@@ -12,6 +12,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Role;
 import io.processhub.internal.test.StandaloneChildRunner;
 import io.processhub.internal.time.Time;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -21,6 +22,8 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+@Tag("calls")
+@Tag("actuator")
 @ExtendWith(OutputCaptureExtension.class)
 class FailedCallTest {
 

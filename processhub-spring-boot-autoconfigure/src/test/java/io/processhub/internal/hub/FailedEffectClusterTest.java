@@ -1,11 +1,13 @@
 package io.processhub.internal.hub;
 
 import io.processhub.support.TestHubs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.awaitility.Awaitility.await;
 
 /** An effect that throws must not leave children waiting for an outcome. */
+@Tag("supervision")
 class FailedEffectClusterTest {
 
     @Test

@@ -28,6 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the start of configured children when some of them were stopped manually. */
+@Tag("sources")
+@Tag("supervision")
 @NullUnmarked
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")

@@ -29,6 +29,7 @@ import io.processhub.internal.type.ChildTypes;
 import io.processhub.internal.type.SpringChildTypes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -42,6 +43,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests generic children whose type arguments come from a subclass or a bean method. */
+@Tag("supervision")
+@Tag("calls")
 class GenericChildrenTest {
 
     private static final Mail MAIL = new Mail(new UUID(1, 2), new BigDecimal("1.50"));

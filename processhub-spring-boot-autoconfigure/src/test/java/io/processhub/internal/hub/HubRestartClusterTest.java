@@ -41,6 +41,8 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests hubs that are stopped and restarted while their Hazelcast members keep running.
  */
+@Tag("supervision")
+@Tag("cluster")
 @Tag("extended")
 class HubRestartClusterTest {
 

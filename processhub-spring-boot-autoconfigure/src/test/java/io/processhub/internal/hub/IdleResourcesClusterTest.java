@@ -29,6 +29,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that what is paused, stopped or closed causes no needless work. */
+@Tag("database")
+@Tag("messages")
+@Tag("watches")
 @Tag("extended")
 class IdleResourcesClusterTest {
 

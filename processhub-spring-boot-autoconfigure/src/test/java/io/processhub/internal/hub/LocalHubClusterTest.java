@@ -37,6 +37,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 /** Tests hubs on real Hazelcast members in one JVM. */
+@Tag("supervision")
+@Tag("cluster")
 @Tag("extended")
 class LocalHubClusterTest {
 

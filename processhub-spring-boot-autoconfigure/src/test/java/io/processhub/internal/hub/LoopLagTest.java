@@ -2,10 +2,12 @@ package io.processhub.internal.hub;
 
 import java.time.Duration;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("actuator")
 class LoopLagTest {
 
     private final LoopLag lag = new LoopLag(seconds(0));

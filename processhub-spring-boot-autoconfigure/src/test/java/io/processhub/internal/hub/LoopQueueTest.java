@@ -13,10 +13,13 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VotingMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("cluster")
+@Tag("quorum")
 class LoopQueueTest {
 
     private final LoopQueue queue = new LoopQueue();

@@ -21,6 +21,7 @@ import io.processhub.internal.state.TestStates;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.core.ResolvableType;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests mailbox threads that terminate unexpectedly. */
+@Tag("calls")
 class MailboxThreadsTest {
 
     private static final ChildKey KEY = ChildKey.of("k");

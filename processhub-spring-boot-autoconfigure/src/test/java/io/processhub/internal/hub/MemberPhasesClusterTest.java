@@ -52,6 +52,12 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 /** Checks each cell of the manual's table of what works in each phase of a member. */
+@Tag("cluster")
+@Tag("calls")
+@Tag("messages")
+@Tag("watches")
+@Tag("entities")
+@Tag("actuator")
 @Tag("extended")
 class MemberPhasesClusterTest {
 

@@ -35,6 +35,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests misbehaving children, strategies and clusters. */
+@Tag("supervision")
+@Tag("distribution")
+@Tag("cluster")
 @Tag("extended")
 class MisbehavingComponentsClusterTest {
 

@@ -39,6 +39,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Health and the log report due work that waits for no good reason, and only that. */
+@Tag("actuator")
+@Tag("messages")
+@Tag("entities")
+@Tag("schedules")
 @Tag("extended")
 @ExtendWith(OutputCaptureExtension.class)
 class NoProgressClusterTest {

@@ -24,6 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Shuts down the last member while it cannot use its database. */
+@Tag("database")
+@Tag("supervision")
 @Tag("extended")
 @ExtendWith(OutputCaptureExtension.class)
 class OutageShutdownClusterTest {

@@ -3,10 +3,12 @@ package io.processhub.internal.hub;
 import java.time.Duration;
 import java.util.List;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("database")
 class PageSizeTest {
 
     private final PageSize pages = new PageSize();

@@ -15,6 +15,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a member that can load only some of the stored children. */
+@Tag("cluster")
+@Tag("database")
 @Tag("extended")
 class PartialLoadClusterTest {
 

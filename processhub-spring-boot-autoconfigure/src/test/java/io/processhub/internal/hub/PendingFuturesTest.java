@@ -2,10 +2,12 @@ package io.processhub.internal.hub;
 
 import java.util.concurrent.CompletableFuture;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("supervision")
 class PendingFuturesTest {
 
     private final RuntimeException hubStopped = new IllegalStateException("the hub has stopped");

@@ -33,11 +33,13 @@ import io.processhub.support.MemoryStateStore;
 import io.processhub.support.TestChildTypes;
 import io.processhub.synchronization.PubSub;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the rollback of a batch in which one child fails and the other starts. */
+@Tag("supervision")
 class RequestsTest {
 
     private static final ChildKey GOOD = ChildKey.of("good");

@@ -19,6 +19,7 @@ import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the template's operations on a single member that all tests share. */
+@Tag("supervision")
 @ExtendWith(OutputCaptureExtension.class)
 class SingleMemberClusterTest {
 

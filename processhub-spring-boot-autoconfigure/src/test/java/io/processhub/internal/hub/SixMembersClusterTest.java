@@ -27,6 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests many children on six real members. */
+@Tag("cluster")
+@Tag("distribution")
 @Tag("extended")
 @Tag("scaled")
 class SixMembersClusterTest {

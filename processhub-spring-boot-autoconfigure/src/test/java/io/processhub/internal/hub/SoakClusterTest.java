@@ -51,6 +51,9 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  * and stopped. {@code .ci/soak} runs each case for an hour. Use {@code
  * -Dprocesshub.seed=42} to select the sequence of events.
  */
+@Tag("supervision")
+@Tag("cluster")
+@Tag("quorum")
 @Tag("long")
 class SoakClusterTest {
 

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Lists the children on a member whose hub has stopped. */
+@Tag("entities")
 @Tag("extended")
 class StoppedHubListClusterTest {
 

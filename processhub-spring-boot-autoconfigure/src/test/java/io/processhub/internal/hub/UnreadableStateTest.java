@@ -24,12 +24,14 @@ import io.processhub.runtime.StoredState;
 import io.processhub.support.MemoryStateStore;
 import io.processhub.support.TestChildTypes;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests states that can be serialized but not deserialized. */
+@Tag("state")
 class UnreadableStateTest {
 
     private static final ChildKey KEY = new ChildKey("a");

@@ -4,11 +4,13 @@ import java.util.UUID;
 
 import io.processhub.MemberId;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that a member finds only those predecessors that cannot have resigned. */
+@Tag("quorum")
 class VoterFileTest {
 
     private final String hub = UUID.randomUUID().toString();

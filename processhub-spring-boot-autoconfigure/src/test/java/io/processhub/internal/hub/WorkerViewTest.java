@@ -22,11 +22,13 @@ import io.processhub.migration.ColdSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Singularity;
 import io.processhub.synchronization.PubSub;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("cluster")
 class WorkerViewTest {
 
     private final Queue<Message.PollWorker> polls = new ConcurrentLinkedQueue<>();

@@ -5,10 +5,13 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Set;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("transactions")
+@Tag("upgrades")
 class CanonicalArgumentsTest {
 
     record Route(List<String> stops) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.processhub.Json;
 import io.processhub.internal.type.ArgsJson;
 import io.processhub.internal.type.ChildTypes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.JacksonException;
 
@@ -17,6 +18,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests JSON that was written by an older application version or manually. */
+@Tag("state")
+@Tag("supervision")
 class ExternalJsonTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;

@@ -29,6 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The older release writes the same edits without the secrets, and must store the same
  * result. The operations alone determine which objects are replaced and lose theirs.
  */
+@Tag("state")
+@Tag("upgrades")
 @Tag("scaled")
 class GeneratedUnknownFieldsTest {
 

@@ -11,6 +11,7 @@ import io.processhub.MessageReceiver;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.support.Money;
 import io.processhub.test.ChildTestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JacksonModule;
@@ -26,6 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests values that need one of the application's Jackson modules. */
+@Tag("state")
+@Tag("test-kits")
 class JsonModulesTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;

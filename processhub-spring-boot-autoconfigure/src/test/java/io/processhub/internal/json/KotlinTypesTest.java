@@ -16,6 +16,7 @@ import kotlin.sequences.Sequence;
 import kotlin.sequences.SequencesKt;
 import kotlin.text.Regex;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.core.ResolvableType;
@@ -27,6 +28,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Sends each Kotlin type, alone and nested, as a state, an argument, a reply and a
  * message. It must arrive equal, or be rejected with advice for Kotlin.
  */
+@Tag("kotlin")
+@Tag("state")
+@Tag("calls")
 class KotlinTypesTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;

@@ -13,6 +13,7 @@ import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ArgsJson;
 import io.processhub.internal.type.ChildTypes;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests values and children that are written in Kotlin. */
+@Tag("kotlin")
+@Tag("state")
+@Tag("calls")
 class KotlinValuesTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;

@@ -14,12 +14,14 @@ import io.processhub.HubEntity;
 import io.processhub.IdempotencyConflictException;
 import io.processhub.State;
 import io.processhub.test.ChildTestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests an idempotency key that is repeated with the same elements in another order. */
+@Tag("transactions")
 class ReorderedArgumentsTest {
 
     private static final List<Posting> POSTINGS = List.of(new Debit(1), new Credit(1));

@@ -18,6 +18,7 @@ import io.processhub.State;
 import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.test.ChildTestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.module.SimpleModule;
 
@@ -27,6 +28,9 @@ import org.springframework.core.ResolvableType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the generic subtypes and the enum constants of sealed types. */
+@Tag("state")
+@Tag("calls")
+@Tag("transactions")
 class SealedSubtypesTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;

@@ -10,6 +10,7 @@ import io.processhub.Json;
 import io.processhub.internal.type.ArgsJson;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests that values of sealed types are serialized with type information. */
+@Tag("state")
+@Tag("calls")
 class SealedValuesTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;

@@ -17,6 +17,7 @@ import io.processhub.State;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.test.ChildTestKit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests how an older release writes a state that has the fields of a newer one. */
+@Tag("state")
+@Tag("upgrades")
 class UnknownFieldsTest {
 
     private static final ChildKey KEY = ChildKey.of("a");

@@ -17,6 +17,7 @@ import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.internal.type.ArgsJson;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests every sample value on every local and remote serialization path. */
+@Tag("state")
+@Tag("calls")
 class ValueJsonTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;

@@ -36,6 +36,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests values of many types on every path between real members. */
+@Tag("state")
+@Tag("calls")
+@Tag("handover")
 @Tag("extended")
 class ValueSerializationClusterTest {
 

@@ -30,6 +30,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that user-supplied IDs, tags and exception messages cannot forge log lines. */
+@Tag("actuator")
+@Tag("security")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("variation")
 class LogInjectionClusterTest {

@@ -1,11 +1,14 @@
 package io.processhub.internal.logging;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("actuator")
+@Tag("security")
 class LogTextTest {
 
     @ParameterizedTest

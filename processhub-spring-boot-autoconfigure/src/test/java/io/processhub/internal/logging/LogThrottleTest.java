@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.internal.time.Time;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -12,6 +13,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("actuator")
 @ExtendWith(OutputCaptureExtension.class)
 class LogThrottleTest {
 

@@ -41,6 +41,9 @@ import static org.awaitility.Awaitility.await;
  * An outage that fails many children is logged once for each type and cause, with a
  * count.
  */
+@Tag("actuator")
+@Tag("database")
+@Tag("messages")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("long")
 class OutageLogClusterTest {

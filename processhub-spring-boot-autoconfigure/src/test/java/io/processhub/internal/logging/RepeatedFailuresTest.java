@@ -5,6 +5,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.time.Time;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -13,6 +14,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("actuator")
 @ExtendWith(OutputCaptureExtension.class)
 class RepeatedFailuresTest {
 

@@ -34,6 +34,7 @@ import io.processhub.internal.state.TestStates;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.core.ResolvableType;
@@ -42,6 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests how the receiving member handles calls, whether or not it runs the child. */
+@Tag("calls")
 class ChildMailboxTest {
 
     private static final ChildKey KEY = ChildKey.of("k");

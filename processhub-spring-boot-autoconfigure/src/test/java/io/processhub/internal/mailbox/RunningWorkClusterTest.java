@@ -47,6 +47,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Moves, passivates and shuts down children while they have running work. */
+@Tag("handover")
+@Tag("messages")
+@Tag("schedules")
+@Tag("entities")
 @Tag("scaled")
 class RunningWorkClusterTest {
 

@@ -35,6 +35,7 @@ import io.processhub.internal.type.ChildMethods;
 import io.processhub.support.MemoryStateStore;
 import io.processhub.support.TestChildTypes;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests how the hub reports work that waits for its store. */
+@Tag("messages")
+@Tag("calls")
 @ExtendWith(OutputCaptureExtension.class)
 class SlowStoreTest {
 

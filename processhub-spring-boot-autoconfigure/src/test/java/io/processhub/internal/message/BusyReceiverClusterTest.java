@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.awaitility.Awaitility.await;
 
 /** A message begins although much other work is in front of it. */
+@Tag("messages")
 @Tag("extended")
 class BusyReceiverClusterTest {
 

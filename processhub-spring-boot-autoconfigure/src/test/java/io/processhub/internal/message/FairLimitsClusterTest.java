@@ -36,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Shares, postpones and pauses the messages to a partner, on several members. */
+@Tag("messages")
 @Tag("variation")
 class FairLimitsClusterTest {
 

@@ -14,6 +14,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.support.Counters;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.annotation.Import;
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** An entity controls a long job, although a delivery of its messages may be repeated. */
+@Tag("messages")
 class JobControlClusterTest {
 
     private static final Queue<String> events = new ConcurrentLinkedQueue<>();

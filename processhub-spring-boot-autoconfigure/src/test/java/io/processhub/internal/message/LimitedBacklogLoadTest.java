@@ -34,6 +34,7 @@ import static org.awaitility.Awaitility.await;
  * Puts very many messages behind a limit, on PostgreSQL. The test counts starts, rows and
  * bytes, and only prints the times.
  */
+@Tag("messages")
 @Tag("long")
 class LimitedBacklogLoadTest {
 

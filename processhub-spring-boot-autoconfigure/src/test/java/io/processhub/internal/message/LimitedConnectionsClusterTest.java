@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Long transactions hold half of the pool, while their limit has free places. */
+@Tag("messages")
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LimitedConnectionsClusterTest {

@@ -43,6 +43,8 @@ import static org.awaitility.Awaitility.await;
 /**
  * An operator who may see no values finds out on any member why a message has not run.
  */
+@Tag("messages")
+@Tag("actuator")
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MessageCausesClusterTest {

@@ -52,6 +52,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Delivers messages to receivers that call a partner which enforces its limits. */
+@Tag("messages")
+@Tag("actuator")
 class MessageLimitsClusterTest {
 
     private static final String RECEIVERS = "processhub.messages.receivers.";

@@ -10,12 +10,15 @@ import io.processhub.internal.message.MessageWait.ReceiverState;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("messages")
+@Tag("actuator")
 class MessageWaitTest {
 
     private static final long NOW = 1000;

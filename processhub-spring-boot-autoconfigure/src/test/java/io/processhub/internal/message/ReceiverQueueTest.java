@@ -15,12 +15,14 @@ import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The limits stay at their minimum, because nothing adjusts them. */
+@Tag("messages")
 class ReceiverQueueTest {
 
     private final BackgroundWork background = new BackgroundWork(() -> true);

@@ -32,6 +32,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Starts a member on the database dumps of c429e318 and later releases. */
+@Tag("upgrades")
+@Tag("messages")
+@Tag("state")
+@Tag("transactions")
 class ReleasedMessagesClusterTest {
 
     @Test

@@ -2,11 +2,14 @@ package io.processhub.internal.message;
 
 import java.util.Map;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("messages")
+@Tag("actuator")
 class TraceHeadersTest {
 
     @ParameterizedTest

@@ -45,6 +45,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that a value arrives whole or is rejected, on every path. */
+@Tag("state")
+@Tag("messages")
+@Tag("calls")
+@Tag("upgrades")
 class ValueLossClusterTest {
 
     @AutoClose

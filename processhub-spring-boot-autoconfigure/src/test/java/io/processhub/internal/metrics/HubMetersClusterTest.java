@@ -38,6 +38,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the meters that Prometheus scrapes from three members. */
+@Tag("actuator")
+@Tag("messages")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class HubMetersClusterTest {

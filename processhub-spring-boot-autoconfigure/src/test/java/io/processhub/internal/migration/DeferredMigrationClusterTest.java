@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests children that defer their migration with {@code readyToMove()}. */
+@Tag("handover")
 @Tag("extended")
 class DeferredMigrationClusterTest {
 

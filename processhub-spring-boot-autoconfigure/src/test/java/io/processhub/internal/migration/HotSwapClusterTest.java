@@ -27,6 +27,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests many continuously working children while members join and leave gracefully. */
+@Tag("handover")
+@Tag("state")
 class HotSwapClusterTest {
 
     @AutoClose

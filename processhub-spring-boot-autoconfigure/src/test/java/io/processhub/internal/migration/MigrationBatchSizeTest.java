@@ -5,12 +5,14 @@ import java.time.Duration;
 import io.processhub.MigrationStrategy;
 import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests how many children the migration strategies admit at a time. */
+@Tag("handover")
 class MigrationBatchSizeTest {
 
     private static void assertNext(MigrationStrategy migration, int moving, int waiting, int next, int leaving) {

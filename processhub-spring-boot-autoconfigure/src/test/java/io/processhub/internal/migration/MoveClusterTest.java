@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests manual moves and drains. */
+@Tag("handover")
 @Tag("extended")
 class MoveClusterTest {
 

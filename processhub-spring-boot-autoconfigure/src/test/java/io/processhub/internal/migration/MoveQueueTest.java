@@ -9,10 +9,12 @@ import java.util.stream.IntStream;
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
 import io.processhub.internal.registry.RegistryView;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("handover")
 class MoveQueueTest {
 
     private static final Instant NOW = Instant.EPOCH;

@@ -25,6 +25,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 /** Tests that a plan predicts what happens to 1,000 children on real members. */
+@Tag("distribution")
+@Tag("handover")
 class PlanClusterTest {
 
     private static final int CHILDREN = 1000;

@@ -34,6 +34,9 @@ import static org.awaitility.Awaitility.await;
  * Tests two members in one JVM that run more CPU-bound children than there are
  * processors.
  */
+@Tag("supervision")
+@Tag("calls")
+@Tag("actuator")
 @Tag("extended")
 class CpuBoundChildrenClusterTest {
 

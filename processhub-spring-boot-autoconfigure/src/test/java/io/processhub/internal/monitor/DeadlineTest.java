@@ -4,11 +4,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 import io.processhub.internal.time.Time;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests which interrupts the renewal of a timeout withdraws. */
+@Tag("calls")
+@Tag("messages")
 class DeadlineTest {
 
     private final ExecutionMonitor monitor = new ExecutionMonitor(ExecutionSettings.DEFAULT);

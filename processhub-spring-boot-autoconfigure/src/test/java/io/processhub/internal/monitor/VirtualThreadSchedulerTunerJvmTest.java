@@ -26,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Runs each scenario in a separate JVM, where no other activity can wake the scheduler.
  */
+@Tag("supervision")
 @Tag("long")
 class VirtualThreadSchedulerTunerJvmTest {
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import io.processhub.Member;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.redundancy.Singularity;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -14,6 +15,8 @@ import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests member a, which joined after b and has different settings. */
+@Tag("configuration")
+@Tag("upgrades")
 class EffectiveSettingsTest {
 
     private final LocalMember member = new LocalMember(A, 0);

@@ -2,10 +2,12 @@ package io.processhub.internal.protocol;
 
 import java.time.Instant;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("quorum")
 class LocalMemberTest {
 
     /** A record may be lost twice within a second. */

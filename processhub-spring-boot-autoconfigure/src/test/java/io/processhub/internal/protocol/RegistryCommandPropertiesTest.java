@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Property-based tests for every command on random records. Null checking is off because
  * an unexpected {@code null} fails the test anyway.
  */
+@Tag("cluster")
 @NullUnmarked
 @Tag("scaled")
 class RegistryCommandPropertiesTest {

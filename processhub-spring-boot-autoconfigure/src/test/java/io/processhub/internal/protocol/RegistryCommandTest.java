@@ -20,6 +20,7 @@ import io.processhub.internal.protocol.RegistryCommand.Transfer;
 import io.processhub.internal.protocol.RegistryCommand.Update;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests each registry command. Null checking is off because an unexpected {@code null}
  * fails the test anyway.
  */
+@Tag("cluster")
 @NullUnmarked
 class RegistryCommandTest {
 

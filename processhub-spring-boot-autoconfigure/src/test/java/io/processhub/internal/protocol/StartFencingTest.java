@@ -6,10 +6,13 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("cluster")
+@Tag("supervision")
 class StartFencingTest {
 
     private static final ChildSpec SPEC = ChildSpec.of("k", "worker", null);

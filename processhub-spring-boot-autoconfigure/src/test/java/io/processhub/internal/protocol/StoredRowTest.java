@@ -5,6 +5,7 @@ import java.util.List;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Role;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,6 +14,8 @@ import static io.processhub.internal.coordination.CoordinatorHarness.A;
 import static io.processhub.internal.coordination.CoordinatorHarness.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("cluster")
+@Tag("database")
 class StoredRowTest {
 
     private static ChildRecord row(long epoch, long version, long startId, long removedAt) {

@@ -12,6 +12,7 @@ import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests that a custom distribution strategy sees only the members that have the child's
  * type.
  */
+@Tag("distribution")
 class TypeFilteringDistributionTest {
 
     private static final Member OLD = member("old", Set.of("feed"));

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the placement of replicas in zones. */
+@Tag("distribution")
+@Tag("replicas")
 class ZoneAwareDistributionTest {
 
     private static final String LABEL = ZoneAwareDistribution.LABEL;

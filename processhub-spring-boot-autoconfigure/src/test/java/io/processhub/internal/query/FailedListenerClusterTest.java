@@ -21,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests what is logged when the listener of a watch throws. */
+@Tag("watches")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("variation")
 class FailedListenerClusterTest {

@@ -19,12 +19,14 @@ import io.processhub.internal.protocol.ProgressExchange;
 import io.processhub.internal.protocol.ProgressExchange.Report;
 import io.processhub.internal.time.Time;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Exchanges progress over a network that loses and repeats messages. */
+@Tag("watches")
 class ProgressLinkTest {
 
     private static final ChildKey KEY = ChildKey.of("job");

@@ -27,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** 1,000 children each publish 50 values a second, and each has a slow watcher. */
+@Tag("watches")
 @Tag("long")
 class ProgressLoadClusterTest {
 

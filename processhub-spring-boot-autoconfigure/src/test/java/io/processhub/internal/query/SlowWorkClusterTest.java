@@ -79,6 +79,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Follows and cancels a worker's running methods from a member that only calls. */
+@Tag("messages")
+@Tag("watches")
+@Tag("erasure")
+@Tag("actuator")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SlowWorkClusterTest {
 

@@ -27,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Steps the wall clock of real members with libfaketime, as NTP would. */
+@Tag("quorum")
 @Tag("long")
 class ClockStepJvmTest {
 

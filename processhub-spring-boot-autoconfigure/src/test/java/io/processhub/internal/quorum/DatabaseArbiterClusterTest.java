@@ -23,6 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests one or two members whose voter set is decided by a database. */
+@Tag("quorum")
+@Tag("database")
 @Tag("extended")
 class DatabaseArbiterClusterTest {
 

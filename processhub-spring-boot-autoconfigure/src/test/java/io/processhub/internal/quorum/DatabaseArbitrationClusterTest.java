@@ -21,6 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests applications that use their database as the arbiter. */
+@Tag("quorum")
+@Tag("database")
 @Tag("variation")
 class DatabaseArbitrationClusterTest {
 

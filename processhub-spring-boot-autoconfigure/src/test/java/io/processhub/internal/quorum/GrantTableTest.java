@@ -14,10 +14,13 @@ import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("quorum")
+@Tag("entities")
 @NullUnmarked
 class GrantTableTest {
 

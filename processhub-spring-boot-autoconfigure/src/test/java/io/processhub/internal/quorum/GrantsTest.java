@@ -21,6 +21,7 @@ import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Footprint;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests how member a requests a grant from three voters, one of which is down. */
+@Tag("quorum")
 class GrantsTest {
 
     private static final ChildKey KEY = ChildKey.of("child");

@@ -22,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests network partitions and their healing on Hazelcast's simulated network. */
+@Tag("quorum")
 @Tag("extended")
 @Tag("scaled")
 class HealingClusterTest {

@@ -15,12 +15,14 @@ import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests how member a checks which voters are responsive under a database arbiter. */
+@Tag("quorum")
 class LiveVoterSelectorTest {
 
     private static final Term TERM = new Term(1, "", 0);

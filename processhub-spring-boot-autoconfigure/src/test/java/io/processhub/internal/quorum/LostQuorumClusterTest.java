@@ -35,6 +35,8 @@ import static org.awaitility.Awaitility.await;
  * Tests that {@link NoQuorumException#isCauseOf} recognizes a lost quorum, whichever
  * exception reports it.
  */
+@Tag("quorum")
+@Tag("calls")
 @Tag("extended")
 class LostQuorumClusterTest {
 

@@ -26,6 +26,7 @@ import static org.awaitility.Awaitility.await;
  * timing. The JVM is suspended for longer than its lease, briefly resumed and suspended
  * again while its children receive calls.
  */
+@Tag("quorum")
 @Tag("long")
 class PausedJvmTest {
 

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the children of a member that is paused for longer than its lease. */
+@Tag("quorum")
 @Tag("extended")
 class PausedMemberClusterTest {
 

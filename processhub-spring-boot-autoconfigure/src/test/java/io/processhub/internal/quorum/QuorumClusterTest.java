@@ -24,6 +24,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests hubs on real Hazelcast members that need a quorum or lose their Hazelcast member.
  */
+@Tag("quorum")
 @Tag("extended")
 class QuorumClusterTest {
 

@@ -24,6 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the preset in an application whose primary data source is a router. */
+@Tag("quorum")
+@Tag("database")
 @Tag("extended")
 @Tag("long")
 class RoutedDataSourceClusterTest {

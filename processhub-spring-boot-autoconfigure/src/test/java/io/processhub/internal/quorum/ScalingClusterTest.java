@@ -23,6 +23,8 @@ import static org.awaitility.Awaitility.await;
  * under several partition tolerance strategies. Uses Hazelcast's simulated network, which
  * starts that many members quickly.
  */
+@Tag("quorum")
+@Tag("cluster")
 @Tag("long")
 class ScalingClusterTest {
 

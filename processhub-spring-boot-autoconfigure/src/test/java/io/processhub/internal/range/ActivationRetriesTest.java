@@ -6,10 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.processhub.ChildKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("entities")
 class ActivationRetriesTest {
 
     private static final ChildKey KEY = ChildKey.of("a");

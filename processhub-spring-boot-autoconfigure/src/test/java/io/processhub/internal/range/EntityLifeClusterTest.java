@@ -75,6 +75,10 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
  * Combines what an entity is doing with what happens to its member, and expects what the
  * manual promises. Each disturbance meets all activities at once, each in its own range.
  */
+@Tag("entities")
+@Tag("messages")
+@Tag("handover")
+@Tag("quorum")
 @Tag("extended")
 class EntityLifeClusterTest {
 

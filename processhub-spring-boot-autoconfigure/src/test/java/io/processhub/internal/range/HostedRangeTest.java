@@ -15,10 +15,13 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("entities")
+@Tag("handover")
 class HostedRangeTest {
 
     private static final ChildKey ANN = EntityKeys.of("wallet", "ann");

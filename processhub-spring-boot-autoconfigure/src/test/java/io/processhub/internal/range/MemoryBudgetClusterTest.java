@@ -22,6 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+@Tag("entities")
+@Tag("state")
 class MemoryBudgetClusterTest {
 
     private static final int SIZE = 100_000;

@@ -8,11 +8,13 @@ import java.util.stream.IntStream;
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.BackgroundWork;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("entities")
 class PacedCloseTest {
 
     private static final Effect ORDERLY = new Effect.StopChild(ChildKey.of("range"), 1, 1, true);

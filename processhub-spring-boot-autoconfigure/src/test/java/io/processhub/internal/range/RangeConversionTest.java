@@ -18,11 +18,13 @@ import io.processhub.internal.store.StateStore;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.ReadOnlyStateStore;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("entities")
 class RangeConversionTest {
 
     @Test

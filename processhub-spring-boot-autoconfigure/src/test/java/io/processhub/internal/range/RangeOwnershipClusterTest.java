@@ -50,6 +50,9 @@ import static org.awaitility.Awaitility.await;
  * Shows that only the holder of a range knows its entities, and that applications still
  * see them.
  */
+@Tag("entities")
+@Tag("erasure")
+@Tag("handover")
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RangeOwnershipClusterTest {

@@ -5,10 +5,12 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.stream.LongStream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("cluster")
 class DigestComparisonTest {
 
     @Test

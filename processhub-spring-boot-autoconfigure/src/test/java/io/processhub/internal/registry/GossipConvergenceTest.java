@@ -27,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Verifies that gossip reaches all members in O(log n) rounds, and measures the costs
  * listed in {@code docs/contributing/benchmarks.md}.
  */
+@Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("scaled")
 class GossipConvergenceTest {

@@ -13,6 +13,7 @@ import io.processhub.Role;
 import io.processhub.internal.coordination.CoordinatorHarness;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.MembershipView;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
@@ -21,6 +22,9 @@ import static io.processhub.internal.coordination.CoordinatorHarness.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests how moves and their reasons are derived from two versions of a record. */
+@Tag("cluster")
+@Tag("handover")
+@Tag("events")
 class RowChangeTest {
 
     private static final Member C = CoordinatorHarness.member("c");

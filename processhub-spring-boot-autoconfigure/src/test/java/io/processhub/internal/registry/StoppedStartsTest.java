@@ -8,11 +8,14 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.RegistryCommand;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("cluster")
+@Tag("supervision")
 class StoppedStartsTest {
 
     private static final ChildSpec SPEC = ChildSpec.of("k", "worker", null);

@@ -10,12 +10,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.processhub.internal.runtime.AdmissionPolicy.Pressure;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("messages")
+@Tag("entities")
+@Tag("database")
 class AdmissionPolicyTest {
 
     private static final long TICK = Duration.ofMillis(100).toNanos();

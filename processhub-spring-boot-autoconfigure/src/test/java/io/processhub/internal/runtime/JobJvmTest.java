@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs a job in a JVM whose heap is full when the job schedules its next run. */
+@Tag("cluster")
 @Tag("extended")
 class JobJvmTest {
 

@@ -22,6 +22,7 @@ import io.processhub.internal.registry.RegistryView;
 import io.processhub.support.TestApplications;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Contract tests for every {@link RegistryMap}. Null checking is off because the
  * assertions detect unexpected {@code null} records.
  */
+@Tag("cluster")
 @NullUnmarked
 public abstract class RegistryMapContract {
 

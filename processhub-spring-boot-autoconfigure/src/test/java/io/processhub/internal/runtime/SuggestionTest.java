@@ -2,12 +2,14 @@ package io.processhub.internal.runtime;
 
 import java.util.List;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("configuration")
 class SuggestionTest {
 
     private static final List<String> KNOWN = List.of("consistent-hashing", "cold-swap", "hot-swap");

@@ -39,6 +39,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Schedules on real members whose clock the test controls. */
+@Tag("schedules")
+@Tag("handover")
+@Tag("replicas")
 class ScheduleClusterTest {
 
     private static final String EVERY_MINUTE = "cron=0 * * * * *";

@@ -22,6 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
+@Tag("schedules")
+@Tag("actuator")
 @Tag("variation")
 class ScheduleEndpointClusterTest {
 

@@ -24,6 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The database stops responding just as a schedule stores the start of a run. */
+@Tag("schedules")
+@Tag("database")
 @Tag("extended")
 @ExtendWith(OutputCaptureExtension.class)
 class ScheduleOutageClusterTest {

@@ -26,6 +26,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** What the log, health and the endpoint show about runs that fail or hang. */
+@Tag("schedules")
+@Tag("actuator")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("variation")
 class ScheduleProblemsClusterTest {

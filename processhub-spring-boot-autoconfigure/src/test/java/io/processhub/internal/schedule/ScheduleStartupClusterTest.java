@@ -39,6 +39,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
+@Tag("schedules")
+@Tag("configuration")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class ScheduleStartupClusterTest {

@@ -22,6 +22,7 @@ import org.springframework.scheduling.support.CronExpression;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("schedules")
 class TimetableTest {
 
     private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");

@@ -6,6 +6,7 @@ import io.processhub.ChildKey;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A member obtains the voters' grant for a takeover, but its command never reaches the
  * registry, and the previous holder returns with its claim intact.
  */
+@Tag("quorum")
 class AbandonedTakeoverTest {
 
     @Test

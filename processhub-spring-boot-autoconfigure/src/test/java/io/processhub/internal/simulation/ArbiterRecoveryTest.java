@@ -16,6 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * How a cluster with a database arbiter recovers from clock steps and pauses. The
  * simulation checks after every event that no child is active twice.
  */
+@Tag("quorum")
+@Tag("database")
 @Tag("extended")
 class ArbiterRecoveryTest {
 

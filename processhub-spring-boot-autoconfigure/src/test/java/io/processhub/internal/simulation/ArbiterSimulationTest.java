@@ -24,6 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Simulates clusters in which a database arbiter determines the voters.
  * {@link QuorumSimulationTest} injects bugs into this protocol.
  */
+@Tag("quorum")
+@Tag("database")
 @Tag("extended")
 class ArbiterSimulationTest {
 

@@ -20,6 +20,9 @@ import static io.processhub.internal.simulation.Chaos.assertCallsComplete;
  * Tests safety and liveness while members join and leave about once per second: no child
  * may run twice, and all must eventually run.
  */
+@Tag("quorum")
+@Tag("cluster")
+@Tag("replicas")
 @Tag("extended")
 class ChurnTest {
 

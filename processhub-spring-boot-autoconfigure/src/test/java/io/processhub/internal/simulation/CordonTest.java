@@ -14,6 +14,7 @@ import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Singularity;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -24,6 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /** Simulates cordoning and other operator actions. */
+@Tag("distribution")
+@Tag("handover")
 class CordonTest {
 
     private static final Duration SOON = Duration.ofSeconds(4);

@@ -21,6 +21,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Simulates a rolling deployment that replaces three members with a new version. */
+@Tag("upgrades")
+@Tag("distribution")
+@Tag("handover")
 class DeploymentTest {
 
     private static final int CHILDREN = 200;

@@ -26,6 +26,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Simulates activation, passivation, confirmed writes and alarms among overlapping
  * faults. Use {@code -Dprocesshub.trace=@entity/wallet/w1} to trace one entity.
  */
+@Tag("entities")
+@Tag("transactions")
+@Tag("messages")
 class EntitySimulationTest {
 
     private static final int SEEDS = 3;

@@ -5,11 +5,14 @@ import io.processhub.Claim;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests a child that is fenced while its member continues to renew its lease. */
+@Tag("quorum")
+@Tag("supervision")
 class FencedChildScenarioTest {
 
     @Test

@@ -8,6 +8,7 @@ import io.processhub.SynchronizationStrategy;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.synchronization.Gossip;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  * Simulates gossip with so few recipients per round that updates must be forwarded to
  * reach all members.
  */
+@Tag("cluster")
 class GossipSimulationTest {
 
     @ParameterizedTest

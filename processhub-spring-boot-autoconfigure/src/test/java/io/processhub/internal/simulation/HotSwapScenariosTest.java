@@ -16,6 +16,7 @@ import io.processhub.migration.HotSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Injects a fault into each step of a hot swap with handover. Whichever member dies or
  * message is lost, exactly one instance must continue from the latest state.
  */
+@Tag("handover")
+@Tag("state")
 class HotSwapScenariosTest {
 
     private static final int SEEDS = 2;

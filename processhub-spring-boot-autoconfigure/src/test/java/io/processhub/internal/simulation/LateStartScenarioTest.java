@@ -15,6 +15,7 @@ import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests start requests that are delayed in the network. */
+@Tag("supervision")
 class LateStartScenarioTest {
 
     /** Exceeds the 10 s timeout of a start. */

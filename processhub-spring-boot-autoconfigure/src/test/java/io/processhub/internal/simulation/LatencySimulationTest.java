@@ -23,6 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * network is slow throughout, and that they name the latency if it is too high for a
  * lease.
  */
+@Tag("quorum")
+@Tag("database")
 class LatencySimulationTest {
 
     private static final PartitionToleranceStrategy PRESET = new LoneVoterArbiter(Duration.ofMinutes(2),

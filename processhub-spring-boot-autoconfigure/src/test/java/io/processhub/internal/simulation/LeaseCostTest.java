@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that faults do not make the lease depend on the number of children. */
+@Tag("quorum")
 class LeaseCostTest {
 
     private static final int CHILDREN = 450;

@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Simulates the replacement of the only member. The simulation checks after every event
  * that no child is active twice.
  */
+@Tag("quorum")
 class LoneVoterTest {
 
     private static final LoneVoterArbiter ARBITER = new LoneVoterArbiter(Duration.ofMinutes(2), Duration.ofSeconds(8));

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests a member that returns from a long partition with outdated registry records. */
+@Tag("quorum")
+@Tag("supervision")
 @Tag("extended")
 class LongPartitionTest {
 

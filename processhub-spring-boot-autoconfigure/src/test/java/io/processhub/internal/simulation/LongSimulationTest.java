@@ -21,6 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Runs one cluster through many starts, stops, crashes, joins and lost messages. Set the
  * number of actions with, for example, {@code -Dprocesshub.life=10000}.
  */
+@Tag("cluster")
+@Tag("supervision")
 @Tag("extended")
 class LongSimulationTest {
 

@@ -23,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests when the remaining members may continue after a majority of the voters is lost or
  * appears to be.
  */
+@Tag("quorum")
 @Tag("extended")
 class LostVotersScenariosTest {
 

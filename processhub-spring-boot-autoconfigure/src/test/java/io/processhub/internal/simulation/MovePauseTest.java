@@ -12,11 +12,14 @@ import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Singularity;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests pausing and resuming migrations. */
+@Tag("handover")
+@Tag("replicas")
 class MovePauseTest {
 
     private static final Duration SOON = Duration.ofSeconds(4);

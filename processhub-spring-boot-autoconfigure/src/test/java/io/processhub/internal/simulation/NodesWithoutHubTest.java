@@ -10,11 +10,14 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests a hub that runs on only some nodes of a cluster. */
+@Tag("cluster")
+@Tag("quorum")
 class NodesWithoutHubTest {
 
     private static final List<ChildKey> KEYS = IntStream.range(0, 30).mapToObj((i) -> ChildKey.of("k" + i)).toList();

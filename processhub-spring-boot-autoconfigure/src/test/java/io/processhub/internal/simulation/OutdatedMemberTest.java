@@ -7,6 +7,7 @@ import io.processhub.ChildKey;
 import io.processhub.Json;
 import io.processhub.partition.Divergence;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests members that have missed stops and takeovers under {@code divergence}. */
+@Tag("quorum")
 class OutdatedMemberTest {
 
     private static void stop(ScenarioCluster stage, ChildKey key) {

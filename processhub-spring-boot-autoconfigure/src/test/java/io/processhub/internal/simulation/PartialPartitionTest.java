@@ -6,6 +6,7 @@ import java.util.List;
 import io.processhub.ChildKey;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests five members of which some cannot reach each other, although the oldest reaches
  * all.
  */
+@Tag("quorum")
 class PartialPartitionTest {
 
     private static final int SEEDS = 2;

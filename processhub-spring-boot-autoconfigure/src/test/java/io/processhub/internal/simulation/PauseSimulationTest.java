@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests pausing and resuming children while other things happen to them. */
+@Tag("supervision")
+@Tag("quorum")
 class PauseSimulationTest {
 
     private static final MigrationStrategy HOT_WITHOUT_HANDOVER = new HotSwap(Duration.ofSeconds(5), false,

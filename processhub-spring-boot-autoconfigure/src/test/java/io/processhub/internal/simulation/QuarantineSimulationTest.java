@@ -28,6 +28,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** One child crashes every member that runs it, among 30 healthy ones. */
+@Tag("supervision")
+@Tag("replicas")
 class QuarantineSimulationTest {
 
     private static final ChildSpec CULPRIT = ChildSpec.of("culprit", "leaking", Json.NULL);

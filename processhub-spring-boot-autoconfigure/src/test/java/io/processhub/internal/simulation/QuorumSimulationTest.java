@@ -17,6 +17,7 @@ import static io.processhub.internal.simulation.Chaos.assertCallsComplete;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Simulates clusters under the quorum strategies. */
+@Tag("quorum")
 class QuorumSimulationTest {
 
     private static final int SEEDS = 8;

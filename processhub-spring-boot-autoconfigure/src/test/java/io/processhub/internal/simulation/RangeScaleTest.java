@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 /**
  * Compares clusters that have the same ranges, but different numbers of active entities.
  */
+@Tag("entities")
 @Tag("extended")
 class RangeScaleTest {
 

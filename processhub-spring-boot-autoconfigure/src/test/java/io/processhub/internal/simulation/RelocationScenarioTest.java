@@ -14,6 +14,7 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Simulates an upstream that bans one member, so that its children are relocated. */
+@Tag("supervision")
+@Tag("handover")
 class RelocationScenarioTest {
 
     private static final int CHILDREN = 40;

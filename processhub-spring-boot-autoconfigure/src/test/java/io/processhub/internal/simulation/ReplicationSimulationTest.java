@@ -37,6 +37,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  * active ones in the active-passive model. Eventually all its replicas must run on their
  * owners.
  */
+@Tag("replicas")
 class ReplicationSimulationTest {
 
     private static final int SEEDS = 2;

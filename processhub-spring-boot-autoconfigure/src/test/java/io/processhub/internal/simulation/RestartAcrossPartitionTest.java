@@ -10,6 +10,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests voters that restart on the other side of a partition, where they must not form a
  * second quorum. The simulation's invariants provide the assertions.
  */
+@Tag("quorum")
 class RestartAcrossPartitionTest {
 
     /**

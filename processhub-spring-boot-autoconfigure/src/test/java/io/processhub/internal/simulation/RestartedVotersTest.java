@@ -6,6 +6,7 @@ import io.processhub.ChildKey;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests five members with a quorum of three, of which so many restart that too few
  * remember the grants.
  */
+@Tag("quorum")
 class RestartedVotersTest {
 
     private static final ChildKey KEY = ChildKey.of("k");

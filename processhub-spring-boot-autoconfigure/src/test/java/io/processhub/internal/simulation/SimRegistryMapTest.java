@@ -8,8 +8,10 @@ import io.processhub.internal.runtime.RegistryMapContract;
 import io.processhub.partition.Divergence;
 import io.processhub.support.Seeds;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 
 /** Verifies that the simulated map meets the same contract as the Hazelcast map. */
+@Tag("project")
 @NullUnmarked
 class SimRegistryMapTest extends RegistryMapContract {
 

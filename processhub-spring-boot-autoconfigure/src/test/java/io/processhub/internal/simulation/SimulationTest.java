@@ -13,6 +13,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** Runs randomized simulations, mostly under the divergence strategy. */
+@Tag("supervision")
+@Tag("cluster")
+@Tag("handover")
+@Tag("quorum")
 class SimulationTest {
 
     private static final int SEEDS = 50;

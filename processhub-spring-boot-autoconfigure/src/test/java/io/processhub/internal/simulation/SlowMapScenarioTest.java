@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests map responses that are slow or lost. */
+@Tag("supervision")
+@Tag("handover")
 class SlowMapScenarioTest {
 
     private static final int CHILDREN = 80;

@@ -38,6 +38,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Checks that slowness costs only waiting, and that dead members are still replaced
  * quickly. The simulation checks after every event that no child is active twice.
  */
+@Tag("quorum")
+@Tag("database")
+@Tag("handover")
 class SlowMembersSimulationTest {
 
     private static final PartitionToleranceStrategy PRESET = new LoneVoterArbiter(Duration.ofMinutes(2),

@@ -8,6 +8,7 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests which claims the oldest member frees while a takeover waits for the registry. */
+@Tag("quorum")
 class SlowTakeoverTest {
 
     static Stream<PartitionToleranceStrategy> strategies() {

@@ -13,6 +13,7 @@ import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Changes the membership while moves wait for running work. No move may interrupt work,
  * no child may stay held back, and all children must reach their owners.
  */
+@Tag("handover")
 class SlowWorkSimulationTest {
 
     private static final int CHILDREN = 40;

@@ -29,6 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Simulates a child type that may start 20 children per second in the cluster. */
+@Tag("supervision")
+@Tag("handover")
 class StartLimitSimulationTest {
 
     private static final int RATE = 20;

@@ -21,6 +21,11 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Simulates clusters in which all five kinds of strategy throw at random. */
+@Tag("distribution")
+@Tag("handover")
+@Tag("replicas")
+@Tag("quorum")
+@Tag("cluster")
 @Tag("extended")
 class StrategyFaultsSimulationTest {
 

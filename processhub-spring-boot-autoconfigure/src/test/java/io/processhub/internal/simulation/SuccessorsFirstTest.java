@@ -20,6 +20,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Simulates a fast rolling deployment: voters drain as soon as their successors have
  * started at new addresses, before the successors can vote.
  */
+@Tag("quorum")
+@Tag("handover")
 @Tag("extended")
 class SuccessorsFirstTest {
 

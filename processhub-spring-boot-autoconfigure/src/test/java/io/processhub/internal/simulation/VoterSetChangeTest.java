@@ -14,11 +14,13 @@ import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests voter set changes that are interrupted or that some members miss. */
+@Tag("quorum")
 class VoterSetChangeTest {
 
     private static final ChildKey KEY = ChildKey.of("k");

@@ -36,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Runs scripted voting scenarios. Each {@link ScriptedScenario} must be safe with the
  * correct protocol and must expose its {@link Mutant}.
  */
+@Tag("quorum")
 @Tag("extended")
 class VotingScenariosTest {
 

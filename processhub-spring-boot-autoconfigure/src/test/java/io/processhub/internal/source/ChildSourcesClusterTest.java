@@ -39,6 +39,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests child sources on real members. A set stands in for the database table. */
+@Tag("sources")
+@Tag("actuator")
 @ExtendWith(OutputCaptureExtension.class)
 class ChildSourcesClusterTest {
 

@@ -12,11 +12,13 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the changes derived from a poll result and from concurrent registry updates. */
+@Tag("sources")
 class DifferenceTest {
 
     private static final PollPermission FULL = () -> true;

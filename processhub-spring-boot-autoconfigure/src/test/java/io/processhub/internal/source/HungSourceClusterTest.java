@@ -24,6 +24,7 @@ import org.springframework.context.annotation.Import;
 
 import static org.awaitility.Awaitility.await;
 
+@Tag("sources")
 @Tag("variation")
 class HungSourceClusterTest {
 

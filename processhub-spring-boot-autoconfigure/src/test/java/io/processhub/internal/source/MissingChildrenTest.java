@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("sources")
 class MissingChildrenTest {
 
     private static final long SECOND = Duration.ofSeconds(1).toNanos();

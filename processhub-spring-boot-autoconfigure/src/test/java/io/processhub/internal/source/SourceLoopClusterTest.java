@@ -26,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the loop for configured children on a real hub. It polls only when woken. */
+@Tag("sources")
 class SourceLoopClusterTest {
 
     private final AtomicInteger polls = new AtomicInteger();

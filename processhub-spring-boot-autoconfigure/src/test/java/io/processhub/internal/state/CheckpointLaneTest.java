@@ -14,12 +14,14 @@ import io.processhub.internal.store.StateClaim;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.MemoryStateStore;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests how the checkpoints of one child are written to the store. */
+@Tag("state")
 class CheckpointLaneTest {
 
     private static final Duration LONG = Duration.ofSeconds(30);

@@ -3,10 +3,12 @@ package io.processhub.internal.state;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("entities")
 class MemoryBudgetTest {
 
     private final MemoryBudget budget = new MemoryBudget(1000);

@@ -35,6 +35,7 @@ import io.processhub.internal.state.StateShapes.Log;
 import io.processhub.internal.state.StateShapes.Payment;
 import io.processhub.internal.state.StateShapes.Plain;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -49,6 +50,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests that a state is either read back unchanged or rejected when it is saved. */
+@Tag("state")
 @ExtendWith(OutputCaptureExtension.class)
 class StateCodecTest {
 

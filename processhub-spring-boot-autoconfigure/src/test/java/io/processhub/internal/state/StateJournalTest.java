@@ -6,10 +6,14 @@ import java.util.UUID;
 import io.processhub.internal.state.StateJournal.Admission;
 import io.processhub.internal.store.StateEnvelope;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("state")
+@Tag("transactions")
+@Tag("entities")
 class StateJournalTest {
 
     private static final UUID KEY = new UUID(0, 1);

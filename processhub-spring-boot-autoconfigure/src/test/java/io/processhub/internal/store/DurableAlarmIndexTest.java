@@ -22,6 +22,8 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("entities")
+@Tag("database")
 @Tag("extended")
 class DurableAlarmIndexTest {
 

@@ -29,6 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that children resume from their checkpoints after all members have been down. */
+@Tag("state")
+@Tag("database")
 @Tag("extended")
 @Tag("scaled")
 class DurableCheckpointsClusterTest {

@@ -40,6 +40,8 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests applications whose members are all killed at the same time and then restarted.
  */
+@Tag("supervision")
+@Tag("database")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 @Tag("scaled")

@@ -22,6 +22,7 @@ import io.processhub.runtime.StoredState;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -29,6 +30,8 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests which members {@link StateRows} lets write the entry of an entity. */
+@Tag("entities")
+@Tag("state")
 class EntityFencingTest {
 
     private static final ChildKey KEY = EntityKeys.of("wallet", "42");

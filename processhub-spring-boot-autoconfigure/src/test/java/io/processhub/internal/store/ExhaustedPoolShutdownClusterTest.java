@@ -35,6 +35,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests members that shut down while their connection pools are exhausted. */
+@Tag("state")
+@Tag("database")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class ExhaustedPoolShutdownClusterTest {

@@ -67,6 +67,9 @@ import static org.awaitility.Awaitility.await;
  * Tests that the last checkpoints reach the database, however the application defines its
  * beans.
  */
+@Tag("state")
+@Tag("database")
+@Tag("events")
 @Tag("variation")
 class ShutdownOrderClusterTest {
 

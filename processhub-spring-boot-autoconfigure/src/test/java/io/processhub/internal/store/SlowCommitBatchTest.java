@@ -15,6 +15,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the batches for a store whose commits are slow although its reads are not. */
+@Tag("state")
+@Tag("database")
 @Tag("variation")
 class SlowCommitBatchTest {
 

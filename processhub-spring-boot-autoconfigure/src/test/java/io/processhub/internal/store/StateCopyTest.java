@@ -6,12 +6,15 @@ import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.runtime.StoredState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("state")
+@Tag("quorum")
 class StateCopyTest {
 
     private static final ChildKey KEY = EntityKeys.of("cart", "1");

@@ -7,11 +7,15 @@ import java.util.HexFormat;
 import java.util.UUID;
 
 import io.processhub.internal.store.StateEnvelope.Receipt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+@Tag("state")
+@Tag("transactions")
+@Tag("upgrades")
 class StateEnvelopeTest {
 
     private static final String MAGIC = "0050485354415401";

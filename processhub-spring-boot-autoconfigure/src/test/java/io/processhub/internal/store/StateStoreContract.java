@@ -8,11 +8,13 @@ import io.processhub.ChildKey;
 import io.processhub.internal.store.StateStore.Stamp;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Contract tests for every {@link StateStore}. */
+@Tag("state")
 @NullUnmarked
 public abstract class StateStoreContract {
 

@@ -3,10 +3,13 @@ package io.processhub.internal.store;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("state")
+@Tag("actuator")
 class WriteMonitorTest {
 
     private final AtomicLong seconds = new AtomicLong();

@@ -2,10 +2,12 @@ package io.processhub.internal.time;
 
 import java.time.Duration;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("quorum")
 class RunningClockTest {
 
     @Test

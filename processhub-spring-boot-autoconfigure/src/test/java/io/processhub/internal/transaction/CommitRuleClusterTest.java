@@ -49,6 +49,9 @@ import static org.awaitility.Awaitility.await;
  * Checks the commit rule on real Spring proxies, with methods other than a synchronous
  * transactional one.
  */
+@Tag("transactions")
+@Tag("messages")
+@Tag("entities")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("variation")
 class CommitRuleClusterTest {

@@ -59,6 +59,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** What a released application can do with a transaction's connection and its holder. */
+@Tag("transactions")
+@Tag("database")
+@Tag("messages")
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConnectionCompatibilityClusterTest {

@@ -63,6 +63,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** The database is the truth, also when it goes back or its host vanishes. */
+@Tag("database")
+@Tag("transactions")
+@Tag("messages")
+@Tag("watches")
+@Tag("schedules")
 @Tag("extended")
 @ExtendWith(OutputCaptureExtension.class)
 class DatabaseFailoverClusterTest {

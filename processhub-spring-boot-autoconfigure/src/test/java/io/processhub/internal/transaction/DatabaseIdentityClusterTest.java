@@ -35,6 +35,9 @@ import static org.awaitility.Awaitility.await;
 /**
  * A transaction includes the state if it reaches the hub's database, whatever its URL.
  */
+@Tag("database")
+@Tag("transactions")
+@Tag("messages")
 @Tag("extended")
 class DatabaseIdentityClusterTest {
 

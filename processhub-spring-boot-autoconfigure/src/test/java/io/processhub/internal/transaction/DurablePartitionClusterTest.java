@@ -23,6 +23,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /** With a database, a child has one history through partitions and restarts. */
+@Tag("quorum")
+@Tag("state")
+@Tag("database")
 @Tag("variation")
 class DurablePartitionClusterTest {
 

@@ -53,6 +53,8 @@ import static org.awaitility.Awaitility.await;
  * After a failover or a switchover, the former primary can still be read, or is away.
  * Each member has its own name for the database, which moves when the test says so.
  */
+@Tag("database")
+@Tag("quorum")
 @Tag("extended")
 @ExtendWith(OutputCaptureExtension.class)
 class FormerPrimaryClusterTest {

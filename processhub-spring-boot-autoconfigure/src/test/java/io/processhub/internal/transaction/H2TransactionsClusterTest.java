@@ -44,6 +44,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+@Tag("database")
 class H2TransactionsClusterTest extends DatabaseContracts {
 
     @Override
@@ -54,6 +55,7 @@ class H2TransactionsClusterTest extends DatabaseContracts {
     @Tag("extended")
     @ParameterizedTest
     @CsvSource({ "durable, true", "durable, false", "serial, true" })
+    @Tag("transactions")
     void pipelinedCallsRevealNothingBeforeTheirCommit(String type, boolean commits) throws Exception {
         Handle account = this.cluster.create(type);
         Handle other = this.cluster.create("durable");
@@ -88,6 +90,8 @@ class H2TransactionsClusterTest extends DatabaseContracts {
 
     @Test
     @Tag("variation")
+    @Tag("messages")
+    @Tag("watches")
     void pipelinedWritesShareACommitThatMessagesAndWatchesWaitFor() throws Exception {
         Handle account = this.cluster.create("durable");
         Handle receiver = this.cluster.create("durable");
@@ -125,6 +129,7 @@ class H2TransactionsClusterTest extends DatabaseContracts {
 
     @Test
     @Tag("variation")
+    @Tag("transactions")
     void concurrentRepeatsOfKeysTakeEffectOnceOnABusyEntity() throws Exception {
         Handle account = this.cluster.create("durable");
         String add = script((a) -> a.add(1));
@@ -143,6 +148,7 @@ class H2TransactionsClusterTest extends DatabaseContracts {
 
     @Tag("long")
     @Test
+    @Tag("transactions")
     void transactionalCallFailsEarlyWhenEvenTheReserveIsExhausted() throws Exception {
         Handle account = this.cluster.create("parallel");
         account.call().plain(script((a) -> {
@@ -164,6 +170,7 @@ class H2TransactionsClusterTest extends DatabaseContracts {
 
     @Tag("long")
     @Test
+    @Tag("watches")
     void tenThousandWatchersUseBoundedMemoryAndReleaseIt() throws Exception {
         Handle account = this.cluster.create("durable");
         AtomicLong written = new AtomicLong();
@@ -213,6 +220,7 @@ class H2TransactionsClusterTest extends DatabaseContracts {
     }
 
     @Test
+    @Tag("messages")
     void sendRunsNoQuery() throws Exception {
         Handle account = this.cluster.create("durable");
         Handle receiver = this.cluster.create("durable");

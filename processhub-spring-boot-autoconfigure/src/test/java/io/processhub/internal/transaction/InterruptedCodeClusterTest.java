@@ -56,6 +56,11 @@ import static org.awaitility.Awaitility.await;
  * Code that outlasts its timeout still commits if it returns. H2 would not show a
  * failure, because it has no socket that an interrupt could close.
  */
+@Tag("transactions")
+@Tag("messages")
+@Tag("events")
+@Tag("sources")
+@Tag("watches")
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InterruptedCodeClusterTest {

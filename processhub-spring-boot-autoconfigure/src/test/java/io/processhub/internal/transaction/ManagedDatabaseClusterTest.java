@@ -71,6 +71,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Runs a hub with the roles, settings and proxies that managed databases have. */
+@Tag("database")
+@Tag("messages")
 @Tag("long")
 @ExtendWith(OutputCaptureExtension.class)
 class ManagedDatabaseClusterTest {

@@ -62,6 +62,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /** Messages commit with their sender and take effect once, on every database. */
+@Tag("messages")
+@Tag("transactions")
+@Tag("actuator")
 abstract class MessageContract {
 
     private final AccountCluster cluster;

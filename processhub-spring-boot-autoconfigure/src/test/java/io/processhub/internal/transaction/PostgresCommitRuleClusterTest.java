@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("database")
 @Tag("extended")
 class PostgresCommitRuleClusterTest extends CommitRuleClusterTest {
 

@@ -29,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+@Tag("database")
 @Tag("extended")
 class PostgresTransactionsClusterTest extends DatabaseContracts {
 
@@ -39,6 +40,7 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
     }
 
     @Test
+    @Tag("transactions")
     void constraintThatFailsAtTheCommitRollsTheStateBackWithoutARestart() throws Refused {
         this.cluster.jdbc().execute("create table deferred (id int unique deferrable initially deferred)");
         AccountCluster.Handle account = this.cluster.create("durable");
@@ -55,12 +57,14 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
 
     @Tag("long")
     @Test
+    @Tag("transactions")
     void keyedWriteCostsUnderOneKilobyteOfLog() throws Exception {
         assertKeyOutlasts(1500);
     }
 
     @Test
     @Tag("long")
+    @Tag("transactions")
     void keyIsHonoredAfterAHundredThousandCalls() throws Exception {
         assertKeyOutlasts(100_000);
     }
@@ -86,6 +90,7 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
     }
 
     @Test
+    @Tag("transactions")
     void transactionMaySelectAnotherSchema() throws Refused {
         AccountCluster.Handle account = this.cluster.create("durable");
         account.keyed("k").transactional(script((a) -> {
@@ -98,6 +103,7 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
 
     @Tag("long")
     @Test
+    @Tag("transactions")
     void keyedCallIsRetriedWhileItsRowIsLocked() throws Exception {
         AccountCluster.Handle account = this.cluster.create("durable");
         account.call().amounts();
@@ -118,6 +124,7 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
 
     @ParameterizedTest
     @ValueSource(booleans = { false, true })
+    @Tag("transactions")
     void keyedTransactionIsRetriedIfItsConnectionBreaks(boolean noticedByMethod) throws Exception {
         AccountCluster.Handle account = this.cluster.create("durable");
         AtomicInteger attempts = new AtomicInteger();
@@ -139,6 +146,7 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
     }
 
     @Test
+    @Tag("messages")
     void backlogSharesCommitsAndKeepsTheOrderOfEachReceiver() {
         List<AccountCluster.Handle> receivers = IntStream.range(0, 200)
             .mapToObj((i) -> new AccountCluster.Handle(this.cluster, "@entity/durable/backlog-" + i))
@@ -160,6 +168,7 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
     }
 
     @Test
+    @Tag("messages")
     void backlogOfSlowTransactionsLeavesConnectionsToCalls() throws Refused {
         AtomicInteger done = new AtomicInteger();
         AtomicBoolean called = new AtomicBoolean();

@@ -32,6 +32,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Stored states can be watched, listed, repaired and expired, on every database. */
+@Tag("watches")
+@Tag("entities")
+@Tag("state")
+@Tag("messages")
 abstract class QueryContract {
 
     private final AccountCluster cluster;

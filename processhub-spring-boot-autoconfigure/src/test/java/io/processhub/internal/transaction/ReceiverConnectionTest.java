@@ -16,6 +16,7 @@ import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.runtime.ThreadContext;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -36,6 +37,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The hub observes a receiver's SQL without changing its connection or transaction. */
+@Tag("transactions")
+@Tag("messages")
+@Tag("database")
 class ReceiverConnectionTest {
 
     private final DataSource unpooled = new DriverManagerDataSource("jdbc:h2:mem:");

@@ -34,6 +34,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests how {@code on-blocked} treats the hub's steps within a child's transaction. */
+@Tag("transactions")
+@Tag("messages")
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SlowTransactionClusterTest {

@@ -11,6 +11,7 @@ import io.processhub.StartResult;
 import io.processhub.support.TestHubs;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -25,6 +26,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Tests starts that are deferred until the application's transaction commits. */
+@Tag("transactions")
+@Tag("supervision")
 class StartAfterCommitClusterTest {
 
     private static final StartOptions OPTIONS = StartOptions.defaults().afterCommit(true);

@@ -44,6 +44,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /** A call is one transaction, on every database. */
+@Tag("transactions")
+@Tag("state")
 abstract class TransactionContract {
 
     private final AccountCluster cluster;

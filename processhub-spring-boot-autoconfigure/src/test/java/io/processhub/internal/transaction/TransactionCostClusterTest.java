@@ -43,6 +43,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Counts what transactions send to PostgreSQL, and checks that they remain protected. */
+@Tag("transactions")
+@Tag("database")
 @Tag("extended")
 class TransactionCostClusterTest {
 

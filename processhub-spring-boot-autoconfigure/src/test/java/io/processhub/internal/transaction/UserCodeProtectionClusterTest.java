@@ -51,6 +51,12 @@ import static org.awaitility.Awaitility.await;
  * Each kind of application code locks a row of its own, and then waits for a slow
  * partner.
  */
+@Tag("transactions")
+@Tag("database")
+@Tag("messages")
+@Tag("schedules")
+@Tag("handover")
+@Tag("replicas")
 @Tag("extended")
 class UserCodeProtectionClusterTest {
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 
 import io.processhub.internal.store.StatementLimit;
 import io.processhub.runtime.NotStoredException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -14,6 +15,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The waits of a thread that sends a message or uses a state are bounded. */
+@Tag("transactions")
+@Tag("messages")
 class WaitTimeoutsTest {
 
     private static final Duration HOUR = Duration.ofHours(1);

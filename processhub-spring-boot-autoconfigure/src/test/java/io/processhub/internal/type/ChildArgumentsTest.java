@@ -14,6 +14,7 @@ import io.processhub.Json;
 import io.processhub.internal.type.CommonTypes.Feed;
 import io.processhub.internal.type.CommonTypes.Idle;
 import io.processhub.internal.type.CommonTypes.Side;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests how arguments are bound to a child type, and which are rejected. */
+@Tag("supervision")
 class ChildArgumentsTest {
 
     private static final Feed.Args ARGS = new Feed.Args("EURUSD", Duration.ofMillis(250), Side.BID,

@@ -3,12 +3,14 @@ package io.processhub.internal.type;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.MessageReceiver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.core.ResolvableType;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("calls")
 class ChildMethodsTest {
 
     private final ChildMethods methods = ChildMethods.of(ResolvableType.forClass(Gauge.class));

@@ -7,6 +7,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -15,6 +16,7 @@ import org.springframework.transaction.annotation.Transactional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Generating a proxy class runs the static initializer of the child's class. */
+@Tag("supervision")
 class ChildProxyClusterTest {
 
     private static final AtomicBoolean STARTED = new AtomicBoolean();

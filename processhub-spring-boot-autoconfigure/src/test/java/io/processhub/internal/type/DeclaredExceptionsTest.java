@@ -19,6 +19,7 @@ import io.processhub.HubProcess;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.test.ChildTestKit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -54,6 +55,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /** Tests that framework, JDK and moved exceptions reach the caller as their own types. */
+@Tag("calls")
 class DeclaredExceptionsTest {
 
     private static MockHttpServletResponse respond(RuntimeException thrown) throws Exception {

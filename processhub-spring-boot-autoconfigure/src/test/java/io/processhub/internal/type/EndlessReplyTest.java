@@ -9,15 +9,16 @@ import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
 import io.processhub.internal.json.ValueJson;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the errors of a stream that does not complete. */
+@Tag("calls")
 class EndlessReplyTest {
 
     @Test

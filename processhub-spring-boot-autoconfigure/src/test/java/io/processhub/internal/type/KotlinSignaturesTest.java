@@ -7,6 +7,7 @@ import io.processhub.ChildKey;
 import io.processhub.HubProcess;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.test.ChildTestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests Kotlin functions whose JVM methods have other signatures. */
+@Tag("kotlin")
+@Tag("calls")
+@Tag("messages")
 class KotlinSignaturesTest {
 
     private static final ChildMethods LATER = ChildMethods.of(ResolvableType.forClass(KotlinSignatures.Later.class));

@@ -52,6 +52,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests Spring's annotations on child classes. */
+@Tag("supervision")
+@Tag("events")
+@Tag("replicas")
 class SpringAnnotationsClusterTest {
 
     /** The invocations that each instance has recorded, by child ID. */

@@ -18,6 +18,7 @@ import io.processhub.internal.type.CommonTypes.Idle;
 import io.processhub.support.SleepingChild;
 import jakarta.annotation.PreDestroy;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -35,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests which beans are child types, and how their instances are created. */
+@Tag("supervision")
 class SpringChildTypesTest {
 
     @Test

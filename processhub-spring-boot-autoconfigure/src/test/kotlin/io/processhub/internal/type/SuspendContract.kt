@@ -36,6 +36,7 @@ import kotlinx.coroutines.withContext
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatThrownBy
 import org.awaitility.Awaitility.await
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.extension.ExtendWith
 import org.junit.jupiter.params.ParameterizedTest
@@ -64,6 +65,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * The tests of `suspend` functions. `SuspendClusterTest` starts their application, because Kotlin is compiled before the
  * harnesses.
  */
+@Tag("kotlin")
+@Tag("calls")
+@Tag("transactions")
+@Tag("messages")
+@Tag("schedules")
 abstract class SuspendContract {
 
     protected abstract fun context(): ApplicationContext

@@ -19,6 +19,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the application with several members in this JVM. */
+@Tag("project")
+@Tag("state")
+@Tag("test-kits")
 @Tag("extended")
 class MonitorTakeoverTest {
 

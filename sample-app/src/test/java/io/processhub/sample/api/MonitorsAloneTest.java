@@ -27,6 +27,8 @@ import static org.awaitility.Awaitility.await;
  * Tests the application with its default configuration. The hub does not join other
  * members on the machine.
  */
+@Tag("project")
+@Tag("test-kits")
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "sample.demo=false")
 @Tag("variation")
 class MonitorsAloneTest {

@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildSpec;
 import io.processhub.sample.UptimeMonitor.Args;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+@Tag("project")
 class MonitorBatchTest {
 
     private static final String URL = "http://a.example";

@@ -3,6 +3,7 @@ package io.processhub.internal.autoconfigure.properties;
 import java.util.List;
 import java.util.Set;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -13,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests the configuration metadata that IDEs read, merged from the annotation processor's
  * output and the additional metadata.
  */
+@Tag("configuration")
 class ConfigurationMetadataTest {
 
     private static final Set<String> WITHOUT_DEFAULT = Set.of("processhub.children", "processhub.hubs",

@@ -5,6 +5,7 @@ import java.util.Map;
 
 import io.processhub.internal.protocol.Allowance;
 import io.processhub.internal.state.ReceiverSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -17,6 +18,8 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("configuration")
+@Tag("messages")
 @ExtendWith(OutputCaptureExtension.class)
 class MessagePropertiesTest {
 

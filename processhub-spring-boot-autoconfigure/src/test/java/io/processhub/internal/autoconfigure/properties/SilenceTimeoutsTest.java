@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.internal.quorum.LoneVoterArbiter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Tests the defaults that follow from the silence timeout. */
+@Tag("configuration")
+@Tag("quorum")
 class SilenceTimeoutsTest {
 
     private static ProcessHubProperties bind(String properties) {

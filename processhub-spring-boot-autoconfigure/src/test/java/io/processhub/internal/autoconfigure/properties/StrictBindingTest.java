@@ -39,6 +39,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** Tests that values in configuration files are either bound as intended or rejected. */
+@Tag("configuration")
 @ExtendWith(OutputCaptureExtension.class)
 class StrictBindingTest {
 

@@ -50,6 +50,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a member whose merge operations fail after it has rejoined. */
+@Tag("cluster")
+@Tag("state")
 @NullUnmarked
 @Tag("extended")
 class FailedMergeClusterTest {

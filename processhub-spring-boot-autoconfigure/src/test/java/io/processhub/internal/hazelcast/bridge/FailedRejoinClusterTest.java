@@ -51,6 +51,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a member whose rejoin fails or is delayed. */
+@Tag("cluster")
+@Tag("state")
 @Tag("extended")
 class FailedRejoinClusterTest {
 

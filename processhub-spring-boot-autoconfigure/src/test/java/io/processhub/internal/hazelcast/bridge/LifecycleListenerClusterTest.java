@@ -10,11 +10,13 @@ import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.RecordingClusterListener;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests a shutdown during which the application's lifecycle listeners throw. */
+@Tag("cluster")
 class LifecycleListenerClusterTest {
 
     @AutoClose

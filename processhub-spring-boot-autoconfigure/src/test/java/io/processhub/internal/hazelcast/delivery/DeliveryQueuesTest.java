@@ -22,11 +22,14 @@ import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.time.Time;
 import io.processhub.support.FrozenTime;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("cluster")
+@Tag("calls")
 class DeliveryQueuesTest {
 
     private final List<Sent> sent = new CopyOnWriteArrayList<>();

@@ -42,6 +42,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+@Tag("cluster")
+@Tag("calls")
 @Tag("extended")
 class HazelcastClusterTest {
 

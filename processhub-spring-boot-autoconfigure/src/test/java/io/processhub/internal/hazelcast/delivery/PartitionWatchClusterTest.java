@@ -31,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Counts the operations with which a member awaits the end of Hazelcast's migrations. */
+@Tag("cluster")
 @Tag("extended")
 class PartitionWatchClusterTest {
 

@@ -8,11 +8,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import com.hazelcast.core.MemberLeftException;
 import com.hazelcast.core.OperationTimeoutException;
 import io.processhub.internal.hazelcast.bridge.Delivery;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the delivery of messages over a connection that loses or delays them. */
+@Tag("cluster")
 class RepeatedDeliveryTest {
 
     private final BlockingQueue<CompletableFuture<Object>> requests = new LinkedBlockingQueue<>();

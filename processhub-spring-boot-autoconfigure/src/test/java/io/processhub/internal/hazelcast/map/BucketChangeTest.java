@@ -4,10 +4,12 @@ import java.util.List;
 
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("cluster")
 class BucketChangeTest {
 
     private static ChildRecord row(String key, long version, long startId) {

@@ -46,6 +46,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a database-backed registry map on real members. */
+@Tag("cluster")
+@Tag("database")
 @NullUnmarked
 @Tag("extended")
 class DurableRegistryMapClusterTest {

@@ -44,6 +44,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("cluster")
+@Tag("entities")
 @NullUnmarked
 @Tag("extended")
 class HazelcastStateStoreClusterTest extends StateStoreContract {

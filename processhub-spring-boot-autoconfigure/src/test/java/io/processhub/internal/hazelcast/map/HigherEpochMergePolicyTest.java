@@ -11,10 +11,12 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.hazelcast.map.HigherEpochMergePolicy;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("cluster")
 class HigherEpochMergePolicyTest {
 
     @Test

@@ -20,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a migration that outlasts both the maps' timeout and Hazelcast's attempts. */
+@Tag("cluster")
 @Tag("variation")
 class MigratingPartitionClusterTest {
 

@@ -11,10 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("cluster")
 class RefusedWritesTest {
 
     private final Throwable rejection = new SplitBrainProtectionException("too few");

@@ -44,6 +44,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the situations in which a backup member does not acknowledge writes. */
+@Tag("cluster")
+@Tag("state")
 @Tag("extended")
 class RejectedBackupsClusterTest {
 

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Hazelcast flushes its write-behind queue one entry at a time when it shuts down. */
+@Tag("state")
+@Tag("database")
 @Tag("variation")
 class ShutdownFlushTest {
 

@@ -14,12 +14,14 @@ import io.processhub.internal.store.StateQueue;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.FrozenTime;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the batching of state commands into map operations. */
+@Tag("state")
 @NullUnmarked
 class StateQueueTest {
 

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+@Tag("security")
+@Tag("cluster")
 class GeneratedKeysClusterTest {
 
     @Test

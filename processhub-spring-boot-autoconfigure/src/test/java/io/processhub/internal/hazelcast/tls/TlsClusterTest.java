@@ -53,6 +53,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 /** Tests what TLS between members hides, whom it rejects, and certificate rotation. */
+@Tag("security")
+@Tag("cluster")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class TlsClusterTest {

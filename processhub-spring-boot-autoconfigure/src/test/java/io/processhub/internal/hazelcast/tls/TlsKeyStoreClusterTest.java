@@ -7,6 +7,7 @@ import javax.net.ssl.SSLSocket;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Uses a key store from the JDK's keytool. The other TLS tests need OpenSSL. */
+@Tag("security")
+@Tag("cluster")
 class TlsKeyStoreClusterTest {
 
     @Test

@@ -30,6 +30,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that members whose TLS settings differ do not both run the children. */
+@Tag("security")
+@Tag("cluster")
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class TlsMismatchClusterTest {

@@ -29,6 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests that unsuitable TLS settings are reported with their cause. */
+@Tag("security")
+@Tag("configuration")
 @Tag("extended")
 class TlsSettingsClusterTest {
 

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -24,6 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * their expected values are stored in an append-only file. A local run appends samples
  * for new types and fields. With {@code CI} set, missing samples fail the test.
  */
+@Tag("upgrades")
+@Tag("cluster")
 class GoldenBytesTest {
 
     private static final Path FILE = Path.of("src/test/resources/wire-samples.jsonl");

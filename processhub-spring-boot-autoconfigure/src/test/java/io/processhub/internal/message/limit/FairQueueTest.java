@@ -44,6 +44,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Simulates a {@link FairQueue} with a table of messages and the members that execute its
  * turns. One step of time is a millisecond.
  */
+@Tag("messages")
 class FairQueueTest {
 
     private static final long MILLI = 1_000_000;

@@ -26,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Simulates members that share a limit, and a partner that counts each request at some
  * time during its message.
  */
+@Tag("messages")
 class LimitShareTest {
 
     private static final long MILLI = 1_000_000;

@@ -3,10 +3,12 @@ package io.processhub.internal.message.limit;
 import java.time.Duration;
 
 import io.processhub.MemberId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("messages")
 class OfferTimeoutsTest {
 
     private static final MemberId MEMBER = new MemberId("distant");

@@ -33,6 +33,8 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that the arbiter must pass on every supported database. */
+@Tag("quorum")
+@Tag("database")
 abstract class ArbiterContract {
 
     static final CallArbiter READ = new CallArbiter(-1, null, Duration.ZERO);

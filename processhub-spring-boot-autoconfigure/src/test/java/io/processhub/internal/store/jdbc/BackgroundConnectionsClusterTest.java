@@ -49,6 +49,11 @@ import static org.awaitility.Awaitility.await;
  * Background work whose partner hangs leaves connections to the application and to other
  * types.
  */
+@Tag("database")
+@Tag("messages")
+@Tag("entities")
+@Tag("schedules")
+@Tag("events")
 @Tag("extended")
 class BackgroundConnectionsClusterTest {
 

@@ -30,6 +30,7 @@ import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a hub on a database server that operators and frozen members also use. */
+@Tag("database")
+@Tag("entities")
 @ExtendWith(OutputCaptureExtension.class)
 abstract class BusyDatabaseContract {
 

@@ -14,6 +14,7 @@ import io.processhub.Json;
 import io.processhub.durability.ChildRecordCodec;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.store.jdbc.JdbcRegistryContract.row;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+@Tag("database")
 class CustomStoresTest {
 
     private final List<ChildRecord> deleted = new ArrayList<>();

@@ -13,6 +13,7 @@ import io.processhub.support.Counters.CounterApi;
 import io.processhub.support.Counters.Web;
 import io.processhub.support.Counters.Worker;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -21,6 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Forms a cluster through a database. */
+@Tag("cluster")
+@Tag("database")
 abstract class DiscoveryContract {
 
     abstract String url();

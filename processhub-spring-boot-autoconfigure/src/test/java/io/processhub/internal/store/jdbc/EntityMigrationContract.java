@@ -15,6 +15,7 @@ import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.store.jdbc.Notes.NoteApi;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -28,6 +29,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Adds entities to a database that has the tables and the data of release 244d26c. */
+@Tag("upgrades")
+@Tag("database")
+@Tag("entities")
 abstract class EntityMigrationContract {
 
     abstract DataSource database();

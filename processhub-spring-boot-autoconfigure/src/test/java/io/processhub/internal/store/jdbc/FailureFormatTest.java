@@ -34,6 +34,9 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The store works before {@code failure-*.sql} has run, and notices when it has. */
+@Tag("messages")
+@Tag("database")
+@Tag("upgrades")
 @ExtendWith(OutputCaptureExtension.class)
 class FailureFormatTest {
 

@@ -13,12 +13,14 @@ import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static io.processhub.internal.store.jdbc.JdbcRegistryContract.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("database")
 class H2RegistryStoreTest {
 
     private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);

@@ -20,6 +20,7 @@ import io.processhub.internal.time.Time;
 import io.processhub.support.FrozenTime;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -32,6 +33,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("database")
 class HubConnectionPoolTest {
 
     @Test

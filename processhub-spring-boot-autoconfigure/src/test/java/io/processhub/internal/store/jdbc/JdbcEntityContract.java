@@ -47,6 +47,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that the entity store must pass on every supported database. */
+@Tag("entities")
+@Tag("database")
+@Tag("transactions")
 @Tag("scaled")
 abstract class JdbcEntityContract extends EntityStoreContract {
 

@@ -34,6 +34,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests that the registry store must pass on every supported database. */
+@Tag("cluster")
+@Tag("database")
 @Tag("scaled")
 abstract class JdbcRegistryContract extends RegistryStoreContract {
 

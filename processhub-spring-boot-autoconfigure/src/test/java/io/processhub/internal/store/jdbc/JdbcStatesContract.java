@@ -27,6 +27,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that the state store must pass on every supported database. */
+@Tag("state")
+@Tag("database")
 @Tag("scaled")
 abstract class JdbcStatesContract extends DurableStatesContract {
 

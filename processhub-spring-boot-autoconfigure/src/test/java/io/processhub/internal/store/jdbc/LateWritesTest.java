@@ -36,6 +36,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** An attempt continues after its message has been erased or discarded. */
+@Tag("messages")
+@Tag("erasure")
+@Tag("database")
 class LateWritesTest {
 
     private static final ErasureSelector ERASED = ErasureSelector.ofEntity("chat", "erased");

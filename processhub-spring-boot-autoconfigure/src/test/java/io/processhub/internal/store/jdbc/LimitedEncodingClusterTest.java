@@ -21,6 +21,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests IDs that a LATIN1 database cannot store. */
+@Tag("database")
+@Tag("entities")
+@Tag("messages")
 @Tag("extended")
 class LimitedEncodingClusterTest {
 

@@ -54,6 +54,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Delivers messages while another session holds a snapshot, as a backup does. */
+@Tag("database")
+@Tag("messages")
+@Tag("transactions")
+@Tag("actuator")
 @Tag("extended")
 class LongSnapshotClusterTest {
 

@@ -20,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Runs the registry, state, entity and arbiter contracts on MariaDB, with both the
  * MariaDB and the MySQL driver.
  */
+@Tag("database")
 @Tag("extended")
 class MariaDbTest {
 

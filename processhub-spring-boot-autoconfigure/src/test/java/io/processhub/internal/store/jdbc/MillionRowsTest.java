@@ -59,6 +59,10 @@ import static org.assertj.core.api.Assertions.assertThat;
  * executes all statements, first while the tables are empty, so that outdated cached
  * plans take effect.
  */
+@Tag("database")
+@Tag("messages")
+@Tag("erasure")
+@Tag("entities")
 @Tag("long")
 class MillionRowsTest {
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
  * Runs the registry, state, entity and arbiter contracts on MySQL, with the driver
  * options that change how parameters are sent and how rows are counted.
  */
+@Tag("database")
 @Tag("extended")
 class MySqlTest {
 

@@ -24,6 +24,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Checks that the children of a type with {@code durable = false} are never stored. */
+@Tag("supervision")
+@Tag("database")
 @Tag("variation")
 class NonDurableTypesClusterTest {
 

@@ -43,6 +43,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the registry, state, entity and arbiter contracts on PostgreSQL. */
+@Tag("database")
 @Tag("extended")
 class PostgresTest {
 

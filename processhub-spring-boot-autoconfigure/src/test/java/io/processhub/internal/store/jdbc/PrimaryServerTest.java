@@ -44,6 +44,7 @@ import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
 
 /** The hub's connections use only the primary server, even if they only read. */
+@Tag("database")
 @Tag("extended")
 class PrimaryServerTest {
 

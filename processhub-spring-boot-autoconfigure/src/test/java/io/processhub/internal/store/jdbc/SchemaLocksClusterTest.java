@@ -28,6 +28,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Runs the scripts while a member serves calls and another session has locked its tables.
  */
+@Tag("database")
 @Tag("extended")
 class SchemaLocksClusterTest {
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Generates each database's complete script and Flyway callback from the parts. With
  * {@code CI} set, they must be up to date.
  */
+@Tag("database")
+@Tag("upgrades")
 class SchemaScriptTest {
 
     private static final Path RESOURCES = Path.of("src/main/resources/io/processhub");

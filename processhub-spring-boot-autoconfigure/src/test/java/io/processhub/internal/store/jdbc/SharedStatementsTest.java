@@ -37,6 +37,8 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The round trips of a batch do not grow with its size. */
+@Tag("database")
+@Tag("messages")
 @Tag("extended")
 class SharedStatementsTest {
 

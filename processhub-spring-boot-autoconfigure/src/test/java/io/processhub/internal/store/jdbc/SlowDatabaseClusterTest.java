@@ -49,6 +49,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Every response of the database is late, and all work continues at a lower speed. */
+@Tag("database")
+@Tag("messages")
+@Tag("entities")
+@Tag("schedules")
 @Tag("extended")
 class SlowDatabaseClusterTest {
 

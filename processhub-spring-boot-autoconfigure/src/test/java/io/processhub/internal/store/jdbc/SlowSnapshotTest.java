@@ -21,6 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** An erasure's snapshot succeeds if only one response fits into the timeout. */
+@Tag("erasure")
+@Tag("database")
 @Tag("long")
 class SlowSnapshotTest {
 

@@ -24,6 +24,7 @@ import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -34,6 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+@Tag("database")
 class SqlExecutorTest {
 
     private static final Duration LIMIT = Duration.ofMillis(300);

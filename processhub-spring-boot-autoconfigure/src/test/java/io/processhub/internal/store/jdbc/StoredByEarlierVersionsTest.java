@@ -26,6 +26,7 @@ import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.H2Databases;
 import org.h2.tools.RunScript;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,6 +36,9 @@ import static org.assertj.core.api.Assertions.tuple;
  * Checks that data stored by earlier versions is read completely. Add a database dump for
  * each release that changes the tables.
  */
+@Tag("upgrades")
+@Tag("database")
+@Tag("state")
 class StoredByEarlierVersionsTest {
 
     private static final String HUB = "uptime-monitor";

@@ -26,6 +26,7 @@ import io.processhub.support.TestCluster;
 import io.processhub.test.TestClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import stored.Stored;
@@ -50,6 +51,10 @@ import static org.awaitility.Awaitility.await;
  * Adds transactions and messages to a database that has the tables and the data of
  * release 932fd9df.
  */
+@Tag("upgrades")
+@Tag("database")
+@Tag("transactions")
+@Tag("messages")
 abstract class TransactionMigrationContract {
 
     static final Instant ALARM = Instant.parse("2099-01-01T00:00:00Z");

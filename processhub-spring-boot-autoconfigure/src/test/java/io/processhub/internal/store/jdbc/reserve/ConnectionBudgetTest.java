@@ -28,6 +28,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Background tasks borrow from a real pool of ten. */
+@Tag("database")
+@Tag("messages")
 @Tag("variation")
 class ConnectionBudgetTest {
 

@@ -29,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Also detects a version of HikariCP whose private fields have changed. */
+@Tag("database")
 @Tag("variation")
 class HikariReservesTest {
 
