@@ -57,6 +57,8 @@ final class Deployment extends Platform {
 
     private final ScheduledExecutorService load = Executors.newScheduledThreadPool(3);
 
+    private volatile Duration timeout = TenantLoad.LONG_TIMEOUT;
+
     Deployment(String name, int addresses) throws IOException {
         super(name, addresses);
         this.target = new Target(this.net.here());
@@ -119,6 +121,11 @@ final class Deployment extends Platform {
         assertThat(response.status()).as(response.text()).isLessThan(300);
     }
 
+    /** Use the default timeout from now on, so that expected failures end sooner. */
+    void expectFailures() {
+        this.timeout = TenantLoad.DEFAULT_TIMEOUT;
+    }
+
     private void request() {
         int number = this.sequence.incrementAndGet();
         this.requests.readLock().lock();
@@ -126,9 +133,9 @@ final class Deployment extends Platform {
             List<Instance> ready = List.copyOf(this.balanced);
             if (!ready.isEmpty()) {
                 Instance instance = ready.get(number % ready.size());
-                Api.Response response = instance.api()
-                    .post(((number % 11 == 0) ? "/send/" : "/call/") + (number % 13) + "/" + MEMO + number,
-                            "text/plain", "");
+                String path = ((number % 11 == 0) ? "/send/" : "/call/") + (number % 13) + "/" + MEMO + number;
+                Duration limit = this.timeout;
+                Api.Response response = instance.api().post(path + "?timeout=" + limit, limit.plusSeconds(20));
                 if (response.status() == 200) {
                     this.acknowledged.add(MEMO + number);
                 }

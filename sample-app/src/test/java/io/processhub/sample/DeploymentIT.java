@@ -41,6 +41,7 @@ class DeploymentIT {
             platform.verify("replaced", second);
             assertThat(platform.failures).isEmpty();
 
+            platform.expectFailures();
             platform.kill(second.getFirst());
             platform.jdbc.update(
                     "insert into processhub_member select 'stale-' || i, cluster_name, '10.77.0.' || (50 + i) || ':5701', 'node', false, '', seen_at from processhub_member, generate_series(1, 200) i");
@@ -102,6 +103,7 @@ class DeploymentIT {
             platform.verify("blue/green", green);
             List<String> gracefulFailures = List.copyOf(platform.failures);
 
+            platform.expectFailures();
             Instance isolated = green.getFirst();
             platform.links.isolate(isolated.place());
             await().until(() -> !isolated.isReady());
@@ -141,6 +143,7 @@ class DeploymentIT {
             assertThat(List.of("", "/members", "/children", "/summary")).allMatch(
                     (path) -> web.getFirst().api().get("/actuator/processhub/uptime-monitor" + path).status() == 200);
 
+            platform.expectFailures();
             platform.links.isolate(1);
             await().until(() -> web.stream().noneMatch(Instance::isReady));
             platform.links.heal();
@@ -178,6 +181,7 @@ class DeploymentIT {
             }
             assertThat(platform.failures).isEmpty();
 
+            platform.expectFailures();
             platform.links.isolate(1);
             Instance successor = platform.launch(WORKER);
             await().ignoreExceptions()
@@ -198,6 +202,7 @@ class DeploymentIT {
     @Test
     void aPartitionBetweenWorkersIsResolvedIfTheOldestMemberOnlyCalls() throws Exception {
         try (Deployment platform = new Deployment("oldest-caller", 3)) {
+            platform.expectFailures();
             platform.deploy(1, "web", CALL_ONLY, "spring.application.name=web");
             List<Instance> workers = platform.deploy(2, WORKER);
             platform.addMonitors(workers.getFirst());
@@ -216,6 +221,7 @@ class DeploymentIT {
     @Test
     void withoutThePresetTwoClustersAreReported() throws Exception {
         try (Deployment platform = new Deployment("old", 4)) {
+            platform.expectFailures();
             List<Instance> separate = platform.deploy(2, WORKER, "processhub.preset=none");
             await().until(() -> separate.stream()
                 .allMatch((instance) -> instance.health().contains("otherCluster")

@@ -387,6 +387,8 @@ class SlowMembersIT {
                 Instance caller = platform.deployCaller();
                 platform.awaitReady(List.of(caller));
                 assertCallIsRejected(platform, caller);
+                // The wait for a stable cluster is no longer than the outage timeout.
+                Trial.hold(outage.minus(since(fault)));
             });
             Timings.report("successors of a cluster: takeover", outcome.takeover(fault, lost),
                     outage.plus(startup).plusSeconds(15));
