@@ -49,7 +49,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("quorum")
 @Tag("configuration")
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("variation")
 class PartitionToleranceClusterTest {
 
     private static final String PREFIX = "processhub.partition-tolerance.";
@@ -59,6 +58,7 @@ class PartitionToleranceClusterTest {
     private final ApplicationContextRunner runner = TestApplications.runner()
         .withConfiguration(AutoConfigurations.of(HazelcastAutoConfiguration.class));
 
+    @Tag("variation")
     @Test
     void defaultIsDivergenceWithoutSplitBrainProtection() {
         this.runner.run((context) -> {
@@ -98,6 +98,7 @@ class PartitionToleranceClusterTest {
             });
     }
 
+    @Tag("variation")
     @Test
     void optionsHaveDefaults() {
         with("strategy=majority-quorum")
@@ -108,6 +109,7 @@ class PartitionToleranceClusterTest {
             .run((context) -> assertThat(strategy(context)).isEqualTo(new DynamicQuorum(51, Duration.ofSeconds(30))));
     }
 
+    @Tag("variation")
     @Test
     void aStrategyMayBeABean() {
         with("strategy=all").withUserConfiguration(OwnStrategy.class).run((context) -> {
@@ -116,6 +118,7 @@ class PartitionToleranceClusterTest {
         });
     }
 
+    @Tag("variation")
     @Test
     void leaseTakeoverAndHeartbeatPropertiesAreBound() {
         this.runner
@@ -128,6 +131,7 @@ class PartitionToleranceClusterTest {
             });
     }
 
+    @Tag("variation")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             static-quorum   | static-quorum.quorum-size=0               | 0 (expected: 1 or more)
@@ -141,6 +145,7 @@ class PartitionToleranceClusterTest {
             .run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining(reason));
     }
 
+    @Tag("variation")
     @Test
     void applicationConfigGetsSplitBrainProtection() {
         with("strategy=static-quorum", "static-quorum.quorum-size=2").withUserConfiguration(OwnConfig.class)
@@ -155,6 +160,7 @@ class PartitionToleranceClusterTest {
             .run((context) -> assertThat(guardOf(config(context))).isSameAs(context.getBean(MapQuorum.class)));
     }
 
+    @Tag("variation")
     @Test
     void heartbeatConflictInApplicationConfigNamesHazelcastProperty() {
         with("strategy=static-quorum", "static-quorum.quorum-size=2").withUserConfiguration(OwnConfig.class)
@@ -164,6 +170,7 @@ class PartitionToleranceClusterTest {
                 .hasMessageContaining("hazelcast.max.no.heartbeat.seconds is 1m, less than twice"));
     }
 
+    @Tag("variation")
     @Test
     void unprotectedApplicationInstanceIsUsedWithOneWarning(CapturedOutput output) {
         with("strategy=majority-quorum").withUserConfiguration(OwnInstance.class).run((context) -> {
@@ -181,6 +188,7 @@ class PartitionToleranceClusterTest {
         });
     }
 
+    @Tag("variation")
     @Test
     void noProtectionWarningWithoutQuorum(CapturedOutput output) {
         this.runner.withUserConfiguration(OwnInstance.class).run((context) -> {
@@ -189,6 +197,7 @@ class PartitionToleranceClusterTest {
         });
     }
 
+    @Tag("variation")
     @Test
     void heartbeatConflictInApplicationInstanceNamesHazelcastProperty() {
         with("strategy=majority-quorum").withUserConfiguration(OwnInstance.class)
