@@ -17,7 +17,7 @@
     <spring-boot.run.skip>false</spring-boot.run.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The scenarios and partition tolerance strategies that FaultSuiteIT runs. .ci/long runs all of them. -->
+    <!-- The scenarios and partition tolerance strategies that FaultSuiteIT runs. .ci/long and .ci/weekly run more. -->
     <faults.form>brief</faults.form>
     <faults.strategies>majority-quorum</faults.strategies>
     <faults.only/>
