@@ -3,6 +3,7 @@ package io.processhub.internal.transaction;
 import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 
+@Tag("weekly")
 @Tag("database")
 @Tag("long")
 class MariaDbTransactionsClusterTest extends DatabaseContracts {

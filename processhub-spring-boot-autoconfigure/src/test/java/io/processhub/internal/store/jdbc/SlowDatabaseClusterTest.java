@@ -92,6 +92,7 @@ class SlowDatabaseClusterTest {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({ "50,1", "300,1", "600,1", "2000,1", "50,3", "300,3", "600,3", "1200,3", "2000,3" })
+    @Tag("weekly")
     void allWorkContinues(long millis, int members) {
         List<ProcessHubTemplate> hubs = this.cluster.startAll(members, Application.class);
         awaitJoined(hubs);
@@ -123,6 +124,7 @@ class SlowDatabaseClusterTest {
 
     @Tag("long")
     @Test
+    @Tag("weekly")
     void firstCallsSucceedBesideMessagesAndAlarmsWithTwelveConnections() throws InterruptedException {
         ProcessHubTemplate hub = this.cluster.startAll(1, Application.class, "processhub.durability.connections=12")
             .getFirst();
@@ -221,6 +223,7 @@ class SlowDatabaseClusterTest {
 
     @Tag("long")
     @Test
+    @Tag("weekly")
     void aWriteOfSeveralStatementsSucceedsOnMySqlAtTwoSeconds() throws IOException {
         try (TestDatabase mySql = TestDatabase.mySql();
                 DatabaseEndpoint slow = new DatabaseEndpoint(mySql.url());
