@@ -121,23 +121,24 @@ class PrimaryServerTest {
     @Test
     void aBusyConnectionSpendsNoRoundTripOnTheCheck() throws IOException {
         try (TestDatabase server = TestDatabase.postgres(); FreezingRelay relay = new FreezingRelay(server.url())) {
-            AtomicInteger opened = new AtomicInteger();
             DataSource driver = new DriverManagerDataSource() {
                 @Override
                 public Connection getConnection() throws SQLException {
-                    return DriverManager.getConnection((opened.getAndIncrement() == 0) ? relay.url() : server.url());
+                    // The relay counts only the round trips of the pool's connection.
+                    boolean watcher = Thread.currentThread().getName().startsWith("processhub-primary-check");
+                    return DriverManager.getConnection(watcher ? server.url() : relay.url());
                 }
             };
-            try (Readers readers = readers(driver, TIMEOUT)) {
-                SqlExecutor executor = new SqlExecutor(readers.pool(), TIMEOUT);
+            try (HubConnectionPool pool = new HubConnectionPool(driver, this.primary, () -> driver,
+                    new HubConnectionPool.Settings(1, TIMEOUT, Duration.ofHours(1)))) {
+                SqlExecutor executor = new SqlExecutor(pool, TIMEOUT);
                 Runnable query = () -> executor.execute((session) -> {
                     Time.advance(Duration.ofMillis(600));
                     return session.exists(new Sql("select 1"));
                 });
                 query.run();
                 query.run();
-                Object watcher = ReflectionTestUtils.getField(ReflectionTestUtils.getField(readers.pool(), "primary"),
-                        "watcher");
+                Object watcher = ReflectionTestUtils.getField(this.primary, "watcher");
                 await().until(() -> ReflectionTestUtils.getField(watcher, "current") != null);
                 // No time passes between the queries, so the connection is never idle.
                 try (FrozenTime _ = new FrozenTime()) {
