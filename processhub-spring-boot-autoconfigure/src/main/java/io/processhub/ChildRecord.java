@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> claims, long startId, long removedAt,
         long revision) {
 
-    /** The metadata entry that has the value {@code true} while a child is paused. */
+    /**
+     * The metadata entry that has the value {@code true} from a request to pause a child
+     * until its resume.
+     */
     public static final String PAUSED_METADATA = "processhub.paused";
 
     /** The metadata entry that holds the {@link #pauseRevision()}. */
@@ -85,11 +88,16 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
     }
 
     /**
-     * Return whether the child is {@linkplain ProcessHubOperations#pauseAll paused}. Its
-     * claims remain only until its instances have ended.
+     * Return whether the child is {@linkplain ProcessHubOperations#pauseAll paused} on
+     * request or {@linkplain ChildSpec#paused by its spec}. Its claims remain only until
+     * its instances have ended.
      * @return {@code true} if the child is paused and has not been stopped
      */
     public boolean isPaused() {
+        return hasRequestedPause() || !isRemoved() && this.spec.metadata().containsKey(ChildSpec.DECLARED_PAUSE);
+    }
+
+    private boolean hasRequestedPause() {
         return !isRemoved() && "true".equals(this.spec.metadata().get(PAUSED_METADATA));
     }
 
@@ -126,7 +134,7 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
     /** Order pauses and resumes by revision. A pause wins a tie. */
     private int comparePause(ChildRecord other) {
         int order = Long.compare(pauseRevision(), other.pauseRevision());
-        return (order != 0) ? order : Boolean.compare(isPaused(), other.isPaused());
+        return (order != 0) ? order : Boolean.compare(hasRequestedPause(), other.hasRequestedPause());
     }
 
     /**

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * <p>
  * A member polls only once its application is ready. While two application versions run,
  * a member with the older one polls, because both versions can read its specs. A source
- * also updates and stops paused children, but a change of type waits for the resume.
+ * also updates and stops paused children, but a change of type waits for the resume. To
+ * pause a child and keep its state, return it as {@link ChildSpec#paused}.
  *
  * @see ProcessHubOperations#refresh()
  */

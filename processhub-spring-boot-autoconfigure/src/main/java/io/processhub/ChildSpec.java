@@ -42,6 +42,8 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     /** The default grace period, 5 seconds. */
     public static final Duration DEFAULT_SHUTDOWN = Duration.ofSeconds(5);
 
+    static final String DECLARED_PAUSE = "processhub.declared-pause";
+
     /**
      * Create a spec with sorted, unmodifiable copies of the tags and metadata.
      * @throws IllegalArgumentException if the type is blank, the grace period is out of
@@ -152,6 +154,23 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
         Map<String, String> more = new TreeMap<>(this.metadata);
         more.put(name, value);
         return new ChildSpec(this.key, this.type, this.args, this.tags, more, this.restart, this.shutdown,
+                this.placement);
+    }
+
+    /**
+     * Return a copy of this spec that declares whether its child is paused, typically in
+     * a {@link ChildSource}. A paused child keeps its state, but does not run.
+     * <p>
+     * This is independent of {@link ProcessHubOperations#pause} and
+     * {@link ProcessHubOperations#resume}: the child runs only while neither kind of
+     * pause applies. The declaration is stored as a metadata entry.
+     * @param paused whether the child is paused
+     * @return the modified copy
+     */
+    public ChildSpec paused(boolean paused) {
+        Map<String, String> changed = new TreeMap<>(this.metadata);
+        changed.compute(DECLARED_PAUSE, (_, _) -> paused ? "true" : null);
+        return new ChildSpec(this.key, this.type, this.args, this.tags, changed, this.restart, this.shutdown,
                 this.placement);
     }
 

@@ -255,8 +255,9 @@ public interface HubChildOperations {
      * epoch and the state that it last saved. Resuming a child that is not paused
      * succeeds.
      * <p>
-     * A paused child that was parked is restarted. Other members can still reject calls
-     * for a few milliseconds.
+     * A child whose {@linkplain ChildSpec#paused spec declares a pause} stays paused. A
+     * paused child that was parked is restarted. Other members can still reject calls for
+     * a few milliseconds.
      * @param ids the child IDs
      * @return a future that completes when the registry shows the children as resumed,
      * possibly before they have started; calls from this member then wait for the start

@@ -755,7 +755,8 @@ public final class ChildTestKit implements AutoCloseable {
 
     /**
      * Simulate a move to another member, in which the child must return and hand over its
-     * state.
+     * state. The child has then ended. To continue, pass {@link #savedState()} to the
+     * {@link #state} method of a new kit.
      * @throws IllegalStateException if the child has not been started
      * @throws AssertionError if the child does not move; the message contains the reason
      */

@@ -130,6 +130,24 @@ class ChildTestKitTest {
     }
 
     @Test
+    void childThatPollsItsRoleCanBePromotedAndDemoted() {
+        List<Role> roles = new CopyOnWriteArrayList<>();
+        try (ChildTestKit polling = ChildTestKit.of((child) -> {
+            while (child.isActive()) {
+                roles.add(child.role());
+                child.sleep(Duration.ofSeconds(1));
+            }
+        })) {
+            polling.role(Role.PASSIVE).start().timePasses(Duration.ZERO);
+            for (Role role : List.of(Role.ACTIVE, Role.PASSIVE)) {
+                polling.changeRole(role);
+                polling.timePasses(Duration.ofSeconds(1));
+            }
+        }
+        assertThat(roles).containsExactly(Role.PASSIVE, Role.ACTIVE, Role.PASSIVE);
+    }
+
+    @Test
     void childStopsWithoutCheckpointAfterLosingLease() {
         this.kit.start().timePasses(Duration.ZERO);
         this.kit.loseLease();

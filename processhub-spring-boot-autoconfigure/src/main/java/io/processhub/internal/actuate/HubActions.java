@@ -20,6 +20,7 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.internal.hub.StatusOverlayRegistry;
+import io.processhub.internal.protocol.Pauses;
 import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.schedule.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +114,16 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             throw RejectedRequestException
                 .notFound("no child has the " + ((this.tag != null) ? "tag '" + this.tag : "type '" + this.type) + "'");
         }
-        return Map.of("ids", result.ids());
+        List<String> ids = result.ids().stream().filter((child) -> paused || !declaresPause(child)).toList();
+        if (ids.isEmpty() && this.id != null) {
+            throw RejectedRequestException.conflict("child '" + this.id
+                    + "': any requested pause has ended, but its spec still declares it as paused; change that in its source");
+        }
+        return Map.of("ids", ids);
+    }
+
+    private boolean declaresPause(String child) {
+        return this.hub.operations().find(child).map(ChildRecord::spec).filter(Pauses::isDeclared).isPresent();
     }
 
     private CompletableFuture<UpdateResult> requestPause(boolean paused) {

@@ -11,6 +11,7 @@ import io.processhub.MemberId;
 import io.processhub.Placement;
 import io.processhub.Role;
 import io.processhub.Succession;
+import io.processhub.internal.protocol.Pauses;
 import io.processhub.internal.restart.QuarantineMark;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,10 @@ final class PlacementReport {
             return "The child was stopped but is still running on "
                     + names(row.claims().stream().map(Claim::member).toList())
                     + ". It is removed when it ends. The member's log shows its stack trace.";
+        }
+        if (row.claims().isEmpty() && Pauses.isDeclared(row.spec())) {
+            return "The child is paused until its source or an update no longer declares that."
+                    + (Pauses.isRequested(row) ? " It was also paused on request, so it must be resumed as well." : "");
         }
         if (row.isPaused()) {
             return row.claims().isEmpty() ? "The child is paused and runs on no member until it is resumed."

@@ -19,6 +19,7 @@ import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Pauses;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.QuorumProtocol;
 import io.processhub.internal.registry.MapCalls;
@@ -192,7 +193,7 @@ final class PauseRequests {
             if (gone && (known == null || known.isRemoved())) {
                 end(change, new ChildError.NotFound(sent.key()));
             }
-            else if (row != null && !gone && row.startId() == sent.startId() && row.isPaused() == sent.paused()
+            else if (row != null && !gone && row.startId() == sent.startId() && Pauses.isRequested(row) == sent.paused()
                     && isAsRecent(row, known)) {
                 change.writtenAt = this.member.now();
                 this.quorum.lease().renewSoon();
@@ -215,7 +216,7 @@ final class PauseRequests {
         if (row == null || row.isRemoved() || row.startId() != written.startId()) {
             end(change, new ChildError.NotFound(change.key));
         }
-        else if (change.pauses() && !row.isPaused() && row.pauseRevision() > written.revision()) {
+        else if (change.pauses() && !Pauses.isRequested(row) && row.pauseRevision() > written.revision()) {
             end(change, new ChildError.Refused(change.key, "it was resumed before the pause had completed"));
         }
         else if (!change.pauses() || row.isPaused() && row.claims().isEmpty()) {

@@ -28,6 +28,7 @@ import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.Pauses;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.LeaseTimes;
 import io.processhub.internal.quorum.QuorumProtocol;
@@ -285,8 +286,8 @@ final class StartRequestHandler {
     private boolean isAwaited(Order order, ChildRecord row) {
         LocalChild child = this.children.get(row.key());
         boolean paced = this.member.now().isBefore(order.pacedUntil) && !this.limits.isLimited(row.spec().type());
-        return (order.awaitBuilt || paced) && row.claimOf(this.member.self()) != null
-                && (child == null || !child.isUp());
+        return (order.awaitBuilt || paced) && !(row.isPaused() && Pauses.isDeclared(order.spec))
+                && row.claimOf(this.member.self()) != null && (child == null || !child.isUp());
     }
 
     /**

@@ -78,7 +78,8 @@ public final class DurableRecords {
     public static boolean mustPersist(@Nullable ChildRecord before, ChildRecord after) {
         return before == null || before.startId() != after.startId() || before.removedAt() != after.removedAt()
                 || before.revision() != after.revision() || before.pauseRevision() != after.pauseRevision()
-                || before.isPaused() != after.isPaused() || block(before.epoch()) != block(after.epoch());
+                || Pauses.isRequested(before) != Pauses.isRequested(after)
+                || block(before.epoch()) != block(after.epoch());
     }
 
     static long block(long epoch) {

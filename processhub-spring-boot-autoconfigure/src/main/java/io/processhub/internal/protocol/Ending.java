@@ -7,6 +7,7 @@ import java.util.Optional;
 
 import io.processhub.ChildEnding;
 import io.processhub.ChildRecord;
+import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.MemberId;
@@ -33,6 +34,12 @@ public record Ending(ChildEnding.Outcome outcome, String detail) {
 
     /** The entry's value consists of three lines: outcome, member and detail. */
     static final String METADATA = "processhub.ended";
+
+    /** The source name of the configured children. */
+    public static final String CONFIGURATION = "processhub.children";
+
+    /** Marks a tombstone that never expires. */
+    static final String RETAINED = "processhub.retained";
 
     public Ending {
         // Replace NUL and unpaired surrogates, which metadata must not contain.
@@ -62,7 +69,10 @@ public record Ending(ChildEnding.Outcome outcome, String detail) {
      * @param claim the claim under which the child ended, if any
      */
     ChildSpec addTo(ChildSpec spec, @Nullable Claim claim) {
-        return ChildTraits.of(spec.key()).hasTransientRecord() ? spec : spec.metadata(METADATA,
+        boolean retained = this.outcome != ChildEnding.Outcome.STOPPED
+                && CONFIGURATION.equals(spec.metadata().get(ChildSource.METADATA));
+        ChildSpec marked = retained ? spec.metadata(RETAINED, "true") : spec;
+        return ChildTraits.of(spec.key()).hasTransientRecord() ? spec : marked.metadata(METADATA,
                 this.outcome + "\n" + ((claim != null) ? claim.member().value() : "") + "\n" + this.detail);
     }
 
@@ -82,6 +92,14 @@ public record Ending(ChildEnding.Outcome outcome, String detail) {
                     (outcome == ChildEnding.Outcome.FAILED) ? lines[2] : null,
                     (outcome == ChildEnding.Outcome.STOPPED) ? lines[2] : null, Instant.ofEpochMilli(row.removedAt()),
                     lines[1].isEmpty() ? null : new MemberId(lines[1])));
+    }
+
+    /**
+     * Return whether a spec belongs to a configured child that has ended by itself. Its
+     * tombstone never expires, because the next member to join would run the child again.
+     */
+    public static boolean isRetained(ChildSpec spec) {
+        return spec.metadata().containsKey(RETAINED);
     }
 
 }

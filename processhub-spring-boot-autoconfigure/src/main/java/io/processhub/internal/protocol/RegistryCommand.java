@@ -83,8 +83,8 @@ public sealed interface RegistryCommand {
 
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
-            if (current == null || current.isRemoved() || current.isPaused() || current.epoch() != this.expectedEpoch
-                    || current.claimOf(this.member) != null) {
+            if (current == null || current.isRemoved() || Pauses.isRequested(current)
+                    || current.epoch() != this.expectedEpoch || current.claimOf(this.member) != null) {
                 return current;
             }
             List<Claim> claims = new ArrayList<>(current.claims());
@@ -153,7 +153,7 @@ public sealed interface RegistryCommand {
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
             Claim held = (current == null) ? null : current.claimOf(this.member);
-            if (current == null || held == null || current.isRemoved() || current.isPaused()
+            if (current == null || held == null || current.isRemoved() || Pauses.isRequested(current)
                     || current.epoch() != this.expectedEpoch) {
                 return current;
             }
@@ -413,10 +413,8 @@ public sealed interface RegistryCommand {
             // Records of stopped children can be numerous and long-lived, so retain only
             // what is needed to keep the child stopped and to report how it ended.
             Map<String, String> metadata = new TreeMap<>(DurableRecords.marker(spec));
-            String ending = spec.metadata().get(Ending.METADATA);
-            if (ending != null) {
-                metadata.put(Ending.METADATA, ending);
-            }
+            metadata.computeIfAbsent(Ending.METADATA, spec.metadata()::get);
+            metadata.computeIfAbsent(Ending.RETAINED, spec.metadata()::get);
             spec = new ChildSpec(spec.key(), spec.type(), Json.NULL, Set.of(), metadata, null,
                     ChildSpec.DEFAULT_SHUTDOWN, Placement.ANYWHERE);
         }

@@ -15,7 +15,7 @@ import io.processhub.ChildSpec;
 public final class ReservedMetadata {
 
     private static final Set<String> NAMES = Set.of(ChildRecord.PAUSED_METADATA, ChildRecord.PAUSE_REVISION_METADATA,
-            Ending.METADATA);
+            Ending.METADATA, Ending.RETAINED);
 
     private ReservedMetadata() {
     }

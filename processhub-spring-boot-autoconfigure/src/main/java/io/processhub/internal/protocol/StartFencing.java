@@ -98,7 +98,7 @@ public final class StartFencing {
             return new RegistryCommand.ChangeSpec(stored.spec(), stored.revision());
         }
         return (stored.pauseRevision() > known.pauseRevision()) ? new RegistryCommand.SetPaused(stored.key(),
-                stored.startId(), stored.isPaused(), stored.pauseRevision()) : null;
+                stored.startId(), Pauses.isRequested(stored), stored.pauseRevision()) : null;
     }
 
     private static ChildRecord copy(ChildRecord row, long epoch, long version) {

@@ -24,6 +24,7 @@ import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.MemberId;
 import io.processhub.distribution.TextHash;
+import io.processhub.internal.protocol.Pauses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,7 +192,7 @@ public final class RegistryView implements Hub.Registry {
             return 0;
         }
         long hash = TextHash.of(row.key().value()) + row.epoch() * 31 + row.version() * 17 + row.removedAt()
-                + row.revision() * 13 + (row.isPaused() ? 1 : 0);
+                + row.revision() * 13 + (Pauses.isRequested(row) ? 1 : 0);
         for (Claim claim : row.claims()) {
             hash = hash * 31 + claim.member().value().hashCode();
             hash = hash * 31 + claim.epoch();

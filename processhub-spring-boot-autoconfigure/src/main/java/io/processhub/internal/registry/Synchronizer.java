@@ -16,6 +16,7 @@ import io.processhub.Member;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
@@ -230,7 +231,7 @@ public final class Synchronizer {
     }
 
     private boolean isExpired(ChildRecord row, Instant before) {
-        if (!row.isSettled()) {
+        if (!row.isSettled() || Ending.isRetained(row.spec())) {
             return false;
         }
         Instant limit = ChildTraits.of(row.key()).hasTransientRecord()

@@ -15,6 +15,7 @@ import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.event.HubListener;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.source.ConfiguredChildrenStarter.Starter;
 import io.processhub.internal.type.ChildTypes;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChildSources implements HubListener {
 
     /** The source name of the configured children. */
-    public static final String CONFIGURATION = "processhub.children";
+    public static final String CONFIGURATION = Ending.CONFIGURATION;
 
     private final List<ChildSpec> configured;
 

@@ -5,10 +5,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
+import io.processhub.ChildEnding;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
@@ -160,9 +163,15 @@ public final class ConfiguredChildrenStarter {
 
     private void attempt() {
         try {
-            // With a store, also skip the children that the registry lists as stopped.
-            // They may have been stopped after the store was queried.
-            take(this.starter.start(List.copyOf(this.open.values()), this.store != null).join());
+            List<ChildSpec> again = (this.store != null) ? List.of() : stoppedOnRequest();
+            // Skip the other children if the registry lists them as ended, which may have
+            // happened since the store or the registry was queried.
+            Map<ChildKey, ChildSpec> others = new LinkedHashMap<>(this.open);
+            again.forEach((spec) -> others.remove(spec.key()));
+            take(this.starter.start(List.copyOf(others.values()), true).join());
+            if (!again.isEmpty()) {
+                take(this.starter.start(again, false).join());
+            }
         }
         catch (NoQuorumException ex) {
             log.debug("No quorum to start the children from processhub.children; will retry", ex);
@@ -170,6 +179,23 @@ public final class ConfiguredChildrenStarter {
         catch (CompletionException ex) {
             throw (ex.getCause() instanceof ProcessHubException reason) ? reason : ex;
         }
+    }
+
+    /**
+     * Return the children that are known to have been stopped, as opposed to having ended
+     * by themselves. Without a store, such a stop lasts only until a member joins.
+     */
+    private List<ChildSpec> stoppedOnRequest() {
+        List<CompletableFuture<Optional<ChildEnding>>> endings = this.open.keySet()
+            .stream()
+            .filter((key) -> this.hub.registry().find(key).isEmpty())
+            .map((key) -> this.hub.ended(key).exceptionally((_) -> Optional.empty()))
+            .toList();
+        return endings.stream()
+            .flatMap((ending) -> ending.join().stream())
+            .filter((ending) -> ending.outcome() == ChildEnding.Outcome.STOPPED)
+            .map((ending) -> Objects.requireNonNull(this.open.get(ending.key())))
+            .toList();
     }
 
     private void take(StartResult result) {

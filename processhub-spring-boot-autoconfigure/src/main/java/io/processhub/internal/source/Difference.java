@@ -11,6 +11,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
+import io.processhub.internal.protocol.Pauses;
 import io.processhub.internal.protocol.ReservedMetadata;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,7 @@ record Difference(List<ChildSpec> missing, List<ChildSpec> changed, List<ChildKe
         else if (row.spec().type().equals(wanted.type())) {
             this.changed.add(wanted);
         }
-        else if (row.isPaused()) {
+        else if (Pauses.isRequested(row) || row.isPaused() && Pauses.isDeclared(wanted)) {
             this.rejected.add(new ChildError.Refused(wanted.key(),
                     "it is paused, so its type changes to '" + wanted.type() + "' only when it is resumed"));
         }

@@ -124,8 +124,6 @@ public final class StandaloneChildRunner {
 
     private final CompletableFuture<ExitReason> end = new CompletableFuture<>();
 
-    private volatile CompletableFuture<@Nullable Void> roleChanged = new CompletableFuture<>();
-
     /** The calls that wait for the next activation of an entity. */
     private final List<MailboxWork> waiting = new ArrayList<>();
 
@@ -286,7 +284,6 @@ public final class StandaloneChildRunner {
         ended.exited.complete(reason);
         ended.up.complete(false);
         ended.moved.complete(null);
-        this.roleChanged.complete(null);
         if (!isEntity() || this.stopped) {
             this.end.complete(reason);
         }
@@ -487,16 +484,19 @@ public final class StandaloneChildRunner {
      * Change the child's role. A promotion increments the epoch.
      * @return a future that completes when the child has the role or has ended
      */
-    public synchronized CompletableFuture<@Nullable Void> changeRole(Role role) {
+    public synchronized CompletableFuture<?> changeRole(Role role) {
         if (role == this.claim.role()) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<@Nullable Void> answer = new CompletableFuture<>();
-        this.roleChanged = answer;
+        Run latest = run();
         this.claim = new Claim(MEMBER, this.claim.epoch() + ((role == Role.ACTIVE) ? 1 : 0), role, Claim.State.RUNNING,
                 1, null);
-        run().incarnation.claim().changeClaim(this.claim);
-        return answer;
+        latest.incarnation.claim().changeClaim(this.claim);
+        return CompletableFuture.runAsync(() -> {
+            while (role() != role && !latest.exited.isDone()) {
+                LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
+            }
+        }, Threads.virtual("processhub-test-role")::start);
     }
 
     public Role role() {
@@ -647,7 +647,7 @@ public final class StandaloneChildRunner {
     }
 
     /** A strategy that notifies a role-aware child of every role. */
-    private final class Roles implements RedundancyStrategy {
+    private static final class Roles implements RedundancyStrategy {
 
         @Override
         public int copies(int members) {
@@ -659,13 +659,8 @@ public final class StandaloneChildRunner {
             return (owner == 0) ? Role.ACTIVE : Role.PASSIVE;
         }
 
-        /**
-         * Complete the future of {@link #changeRole}. This method is called whenever the
-         * child's role has changed.
-         */
         @Override
         public boolean signals(Role role) {
-            StandaloneChildRunner.this.roleChanged.complete(null);
             return true;
         }
 

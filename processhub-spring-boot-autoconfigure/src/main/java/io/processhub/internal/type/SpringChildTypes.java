@@ -363,14 +363,50 @@ public final class SpringChildTypes
         }
         ChildSpec altered = spec;
         for (ChildSpecCustomizer customizer : this.customizers.orderedStream().toList()) {
-            altered = customizer.customize(altered);
+            Class<?> wanted = customizer.argsType();
+            if (wanted == null) {
+                altered = customizer.customize(altered);
+            }
+            else {
+                Object typed = readCustomizedArgs(spec, altered);
+                altered = wanted.isInstance(typed) ? customizer.customize(altered.args(typed)) : altered;
+            }
         }
         if (!altered.key().equals(spec.key()) || !altered.type().equals(spec.type())) {
             throw new IllegalStateException("A ChildSpecCustomizer changed child '" + spec.key() + "' of type '"
                     + spec.type() + "' to '" + altered.key() + "' of type '" + altered.type()
                     + "'. Return a spec with the same key and type.");
         }
+        if (!Objects.equals(altered.args(), spec.args())) {
+            readCustomizedArgs(spec, altered);
+        }
         return altered;
+    }
+
+    /**
+     * A child's error is stored in the registry, so it must not quote an added secret.
+     */
+    private @Nullable Object readCustomizedArgs(ChildSpec stored, ChildSpec customized) {
+        try {
+            return readArgs(customized);
+        }
+        catch (InvalidArgsException ex) {
+            throw Objects.equals(stored.args(), customized.args()) ? ex
+                    : new InvalidArgsException("A ChildSpecCustomizer returned arguments that cannot be read as "
+                            + argsType(stored.type()) + ". They are not shown, because they may contain secrets.");
+        }
+    }
+
+    private @Nullable Object readArgs(ChildSpec spec) {
+        ChildType type = find(spec.type());
+        ResolvableType declared = type.argsType();
+        if (spec.args() instanceof Json json) {
+            return (type.idleTimeout() != null) ? null : this.args.decode(json, declared);
+        }
+        // Serializing a customizer's result would drop a password that has @JsonIgnore.
+        boolean typed = declared.toClass() != Object.class && !declared.hasGenerics()
+                && declared.toClass().isInstance(spec.args());
+        return typed ? spec.args() : this.args.decode(encode(spec), declared);
     }
 
     @Override
@@ -390,9 +426,7 @@ public final class SpringChildTypes
     @Override
     public Instance create(ChildSpec spec) {
         ChildType type = find(spec.type());
-        Json json = (spec.args() instanceof Json text) ? text : encode(spec);
-        Object args = (type.idleTimeout() != null) ? null : this.args.decode(json, type.argsType());
-        EarlyContext context = new EarlyContext(spec, args, type.stateType());
+        EarlyContext context = new EarlyContext(spec, readArgs(spec), type.stateType());
         Object bean = ScopedValue.where(BUILDING, context).call(() -> type.beans().getBean(type.beanName()));
         return new BeanInstance(type, bean, context);
     }

@@ -22,6 +22,12 @@ class TradeFeedTest {
             feed.timePasses(Duration.ofSeconds(20));
             assertThat(feed.states()).containsExactly(new Position(42), new Position(43), new Position(44));
             assertThat(feed.ask("where are you?", Long.class)).isEqualTo(44);
+            feed.move();
+            try (ChildTestKit moved = ChildTestKit.of(new TradeFeed(exchange),
+                    new Args("EURUSD", Duration.ofSeconds(10)))) {
+                moved.state(feed.savedState().orElseThrow()).start().timePasses(Duration.ZERO);
+                assertThat(moved.states()).containsExactly(new Position(45));
+            }
         }
     }
 

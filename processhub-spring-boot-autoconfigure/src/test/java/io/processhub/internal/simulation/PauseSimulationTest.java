@@ -110,6 +110,32 @@ class PauseSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(value = Rival.class, names = "UPDATE", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("extended")
+    void declaredPauseHoldsWhateverHappensAtTheSameTime(Rival rival) {
+        Seeds.run(4, (seed) -> {
+            ScenarioCluster cluster = cluster(seed, seed % 2 == 0,
+                    (seed % 4 < 2) ? new ColdSwap() : HOT_WITHOUT_HANDOVER);
+            Simulation simulation = cluster.simulation();
+            ChildKey key = runOnA(cluster);
+            Scheduler scheduler = simulation.scheduler();
+            scheduler.after(scheduler.millis(0, 150), () -> begin(rival, cluster, key));
+            cluster.advance((int) scheduler.millis(0, 150).toMillis());
+            simulation.client().declarePaused(cluster.c(), key, true);
+            cluster.advance(8000);
+            simulation.sides().heal();
+            cluster.advance(20_000);
+            setPaused(cluster, cluster.b(), key, false).orThrow();
+            cluster.advance(1000);
+            assertPausedEverywhere(cluster, key);
+            simulation.client().declarePaused(cluster.b(), key, false);
+            cluster.await("the child runs again", () -> runs(cluster, key));
+            cluster.advance(1000);
+            assertThat(simulation.alive()).filteredOn((node) -> node.running().containsKey(key)).hasSize(1);
+        });
+    }
+
     private static void begin(Rival rival, ScenarioCluster cluster, ChildKey key) {
         Simulation simulation = cluster.simulation();
         SimNode holder = cluster.a();

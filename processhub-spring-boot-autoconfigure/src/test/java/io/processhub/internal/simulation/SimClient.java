@@ -199,6 +199,11 @@ final class SimClient {
         }
     }
 
+    void declarePaused(SimNode node, ChildKey key, boolean paused) {
+        node.signal(new CoordinatorInput.Update(++this.requests, List.of(Simulation.spec(key).paused(paused)),
+                List.of(), Duration.ofSeconds(10)));
+    }
+
     private record Pause(long startId, boolean paused) {
     }
 

@@ -22,6 +22,7 @@ import io.processhub.internal.hazelcast.bridge.MapOperations;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.size.Size;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +136,7 @@ final class RegistryScan {
      * must learn of the removal before the tombstone is purged.
      */
     private void compareWithView(ChildRecord mapped) {
-        boolean served = mapped.isSettled()
+        boolean served = mapped.isSettled() && !Ending.isRetained(mapped.spec())
                 && (mapped.removedAt() < this.expiredBefore || ChildTraits.of(mapped.key()).hasTransientRecord());
         ChildRecord known = this.view.get(mapped.key());
         if ((known == null) ? !served : mapped.isNewerThan(known)) {
