@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -43,6 +44,10 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     public static final Duration DEFAULT_SHUTDOWN = Duration.ofSeconds(5);
 
     static final String DECLARED_PAUSE = "processhub.declared-pause";
+
+    private static final String REPLICAS_METADATA = "processhub.replicas";
+
+    private static final int MAX_REPLICAS = 100;
 
     /**
      * Create a spec with sorted, unmodifiable copies of the tags and metadata.
@@ -192,6 +197,40 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     public ChildSpec restart(RestartPolicy restart) {
         return new ChildSpec(this.key, this.type, this.args, this.tags, this.metadata, restart, this.shutdown,
                 this.placement);
+    }
+
+    /**
+     * Return a copy of this spec with its own number of replicas, instead of the hub's.
+     * The additional replicas are standbys, unless the hub's replication model is {@code
+     * active-active}. <strong>A standby also executes {@code run}</strong>, so the child
+     * must check {@link ChildContext#role()} before it does its work.
+     * <p>
+     * An {@linkplain ProcessHubOperations#update update} of the number does not restart
+     * the active replica. The number is stored in the metadata entry {@code
+     * processhub.replicas}.
+     * @param replicas the number of replicas including the active one, from 1 to 100; if
+     * there are fewer members, each runs one replica
+     * @return the modified copy
+     * @throws IllegalArgumentException if the number is out of range
+     */
+    public ChildSpec replicas(int replicas) {
+        Values.check(replicas >= 1 && replicas <= MAX_REPLICAS, "replicas", replicas, "1 to " + MAX_REPLICAS);
+        return metadata(REPLICAS_METADATA, Integer.toString(replicas));
+    }
+
+    /**
+     * Return the child's own number of replicas.
+     * @return the number, or empty if the hub's number applies
+     */
+    public OptionalInt replicas() {
+        String text = this.metadata.get(REPLICAS_METADATA);
+        try {
+            return (text != null) ? OptionalInt.of(Math.clamp(Integer.parseInt(text), 1, MAX_REPLICAS))
+                    : OptionalInt.empty();
+        }
+        catch (NumberFormatException ex) {
+            return OptionalInt.empty();
+        }
     }
 
     /**

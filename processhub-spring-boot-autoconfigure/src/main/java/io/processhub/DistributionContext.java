@@ -16,7 +16,8 @@ public interface DistributionContext {
     List<Member> members();
 
     /**
-     * Return the number of owners that each child should have.
+     * Return the number of owners that each child should have. Children with different
+     * numbers of replicas are placed in separate calls.
      * @return the number of replicas, at least 1
      */
     int copies();
@@ -29,7 +30,8 @@ public interface DistributionContext {
     List<MemberId> holders(ChildKey key);
 
     /**
-     * Return all children that should be running.
+     * Return all children that should be running and have the same number of replicas as
+     * those that are being placed.
      * @return the specs, in no particular order
      */
     Collection<ChildSpec> children();

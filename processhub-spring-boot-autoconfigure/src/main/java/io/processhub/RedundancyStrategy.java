@@ -9,7 +9,9 @@ package io.processhub;
 public interface RedundancyStrategy {
 
     /**
-     * Return the number of replicas of each child.
+     * Return the number of replicas of each child that has no
+     * {@linkplain ChildSpec#replicas(int) number of its own}. Entities and schedules
+     * always have one instance.
      * @param members the number of members that run the hub; it can be any positive
      * number, because the hub also evaluates hypothetical cluster sizes
      * @return the number of replicas, at least 1; if there are fewer members, each member

@@ -5,7 +5,8 @@ import io.processhub.Role;
 
 /**
  * {@link RedundancyStrategy} that runs a single, active instance of each child. This is
- * the default strategy.
+ * the default strategy. If a child has its own number of replicas, the additional ones
+ * are standbys.
  */
 public final class Singularity implements RedundancyStrategy {
 

@@ -93,6 +93,14 @@ public final class RestartHistory {
     }
 
     /**
+     * Return the number of restarts since the delay was last reset.
+     * @return the number, including a restart that is still being delayed
+     */
+    public int consecutiveRestarts() {
+        return this.attempt;
+    }
+
+    /**
      * Return how long the next incarnation must run to outlast the restarts that have
      * failed again.
      * @return the time, which is zero after a single failure

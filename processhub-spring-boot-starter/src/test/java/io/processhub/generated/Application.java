@@ -62,7 +62,7 @@ import org.springframework.transaction.support.TransactionTemplate;
         DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
         JdbcTemplateAutoConfiguration.class, TransactionAutoConfiguration.class, HibernateJpaAutoConfiguration.class })
 @Import({ Worker.class, Children.PlainAccount.class, Children.TransactionalAccount.class, Children.Job.class,
-        Children.Hanging.class, Children.OutlastingReceiver.class, Children.Streaming.class,
+        Children.Replicated.class, Children.Hanging.class, Children.OutlastingReceiver.class, Children.Streaming.class,
         Children.CrowdReceiver.class, Children.GroupedReceiver.class })
 class Application {
 

@@ -383,6 +383,24 @@ final class Children {
 
     }
 
+    public interface ReplicatedApi {
+
+        void perform(Work work);
+
+    }
+
+    @HubProcess("replicated")
+    record Replicated(State<History> state, ChildContext<Void> child, Worker worker) implements ReplicatedApi {
+
+        @Override
+        public void perform(Work work) {
+            // The prefix makes the audit check that no two invocations overlap.
+            this.worker.performInOwnTransaction(work, "@" + this.child.key().value(),
+                    () -> this.state.set(this.state.orElse(History.NONE).with(work)));
+        }
+
+    }
+
     /** Each run performs the oldest work that the test has queued for it. */
     static class Schedules {
 

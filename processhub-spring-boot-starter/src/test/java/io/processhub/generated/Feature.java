@@ -7,10 +7,15 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.processhub.CallOptions;
+import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
+import io.processhub.Claim;
 import io.processhub.ErasureSelector;
 import io.processhub.HubMessage;
+import io.processhub.Member;
 import io.processhub.MessageSelector;
+import io.processhub.Role;
 import io.processhub.generated.Application.Request;
 import io.processhub.generated.Children.History;
 import io.processhub.generated.Journal.Kind;
@@ -18,6 +23,7 @@ import io.processhub.generated.Plan.Access;
 import io.processhub.generated.Plan.Behavior;
 import io.processhub.generated.Plan.Setting;
 import io.processhub.support.Outlasting;
+import io.processhub.support.TestApplications;
 import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -66,6 +72,37 @@ enum Feature {
             client.await("the state of " + work + " is deleted",
                     () -> client.audit().read(Instant.now().minusMillis(100)).inStates(work) == 0);
         }
+    }),
+
+    /** The audit shows that the child's state keeps the work of all rounds. */
+    REPLICAS((client, target) -> {
+        Work work = client.work();
+        String id = "replicated-" + target.id();
+        int replicas = 3 - client.rounds() % 3;
+        client.retry((hub, _) -> {
+            // The previous release has no method for this entry.
+            ChildSpec spec = ChildSpec.of(id, "replicated", null)
+                .metadata("processhub.replicas", String.valueOf(replicas));
+            hub.startIfAbsent(spec).join();
+            hub.update(spec).join().orThrow();
+            return "";
+        });
+        client.retry(Client.run(
+                (hub) -> hub
+                    .client(Children.ReplicatedApi.class, id,
+                            CallOptions.idempotent(work.id()).withTimeout(TestApplications.LONG))
+                    .perform(work)));
+        client.assertCommitted(work);
+        // The hub's number applies beside the previous release, and a member with an
+        // older application version takes no replicas.
+        boolean fewer = client.plan().has(Event.PREVIOUS_RELEASE) || client.plan().has(Setting.VERSIONS);
+        client.await(id + " has " + replicas + " replicas, of which one is active",
+                () -> Boolean.parseBoolean(client.retry((hub, _) -> {
+                    List<Claim> claims = hub.find(id).map(ChildRecord::claims).orElse(List.of());
+                    long expected = Math.min(replicas, hub.members().stream().filter(Member::isUp).count());
+                    return (fewer ? claims.size() <= expected : claims.size() == expected)
+                            && claims.stream().filter((claim) -> claim.role() == Role.ACTIVE).count() == 1;
+                })));
     }),
 
     ALARMS((client, target) -> {

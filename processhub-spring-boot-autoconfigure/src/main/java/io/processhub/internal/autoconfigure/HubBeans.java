@@ -355,12 +355,6 @@ public final class HubBeans {
     StateSettings states() {
         SpringChildTypes types = get(SpringChildTypes.class);
         List<String> entityTypes = types.entityTypes(Object.class);
-        if (!entityTypes.isEmpty() && get(HubSettings.class).redundancy().copies(Integer.MAX_VALUE) > 1) {
-            throw new HubStartException(
-                    "Hub '" + this.properties.hubId() + "' replicates its children, but the entity types " + entityTypes
-                            + " cannot have replicas.",
-                    "Set processhub.redundancy.strategy to singularity, or assign the entity types to a separate hub with @HubProcess(hub = ...).");
-        }
         HubNode node = get(HubNode.class);
         HazelcastStateStore map = new HazelcastStateStore(node.hazelcast(), this.properties.hubId(), mapTimeout(),
                 node.cluster()::roundTrip);

@@ -261,7 +261,8 @@ public final class ActingClaim {
     }
 
     private boolean hasState(Claim claim) {
-        return claim.role() == Role.ACTIVE && this.host.member().redundancy().hasOneActive();
+        return claim.role() == Role.ACTIVE
+                && (ChildTraits.of(this.spec.key()).neverOverlaps() || this.host.member().redundancy().hasOneActive());
     }
 
     /**

@@ -138,7 +138,7 @@ final class ChildScan {
         if (row.isRemoved() || row.isPaused()) {
             return !row.claims().isEmpty();
         }
-        return row.claims().size() < this.strategies.copies() || row.claimOf(this.member.self()) != null;
+        return row.claims().size() < this.strategies.copies(row.spec()) || row.claimOf(this.member.self()) != null;
     }
 
 }

@@ -98,7 +98,7 @@ final class ClaimDecisions {
             this.claims.release(row, gone.getFirst());
         }
         else if (wanted && !this.member.isDraining()
-                && (!gone.isEmpty() || row.claims().size() - gone.size() < this.strategies.copies())) {
+                && (!gone.isEmpty() || row.claims().size() - gone.size() < this.strategies.copies(row.spec()))) {
             add(row);
         }
     }
@@ -126,7 +126,10 @@ final class ClaimDecisions {
     private void decide(ChildRecord row, List<Member> owners) {
         Claim claim = row.claimOf(this.member.self());
         int place = ownerIndex(owners, this.member.self());
-        if (claim != null) {
+        if (claim != null && this.roles.isSurplus(row, claim, owners)) {
+            decideHeld(row, claim, List.of(), -1);
+        }
+        else if (claim != null) {
             decideHeld(row, claim, owners, place);
         }
         else if (!this.children.has(row.key())) {
@@ -140,7 +143,7 @@ final class ClaimDecisions {
             return;
         }
         if (child != null && place >= 0) {
-            if (!this.promotions.correctRole(row, claim, owners)) {
+            if (!this.promotions.correctRole(row, claim, owners) && !this.promotions.replaceFailing(row, child)) {
                 stay(row, claim, child);
             }
             free(row, owners);
@@ -171,7 +174,7 @@ final class ClaimDecisions {
      * that it is down.
      */
     private void takeOrFree(ChildRecord row, List<Member> owners, int place) {
-        boolean room = row.claims().size() - this.roles.departedClaims(row).size() < this.strategies.copies();
+        boolean room = row.claims().size() - this.roles.departedClaims(row).size() < this.strategies.copies(row.spec());
         Role role = (place >= 0 && room) ? this.roles.toTake(row, owners, place) : null;
         if (role != null) {
             if (this.restored.admits(row)) {

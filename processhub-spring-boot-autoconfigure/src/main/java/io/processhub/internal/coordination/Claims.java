@@ -27,7 +27,7 @@ record Claims(LocalMember member, LocalChildren children, MapCalls calls, Strate
         OptionalLong granted = this.roles.requestEpoch(row.key(), role, row.epoch(), next);
         if (granted.isPresent()) {
             this.calls.add(new RegistryCommand.Take(row.key(), row.epoch(), this.roles.departedHolders(row),
-                    this.member.self(), role, this.strategies.copies(), granted.getAsLong(),
+                    this.member.self(), role, this.strategies.copies(row.spec()), granted.getAsLong(),
                     this.quarantine.markForTakeover(row)));
             this.quarantine.recordTakeover(row);
         }
@@ -44,7 +44,7 @@ record Claims(LocalMember member, LocalChildren children, MapCalls calls, Strate
         }
         int live = this.roles.live(row).size();
         boolean awaitsPromotion = live > 0 && this.roles.lacksActive(row);
-        return live < this.strategies.copies() && !awaitsPromotion && !this.quarantine.blocksReplicas(row);
+        return live < this.strategies.copies(row.spec()) && !awaitsPromotion && !this.quarantine.blocksReplicas(row);
     }
 
     /**

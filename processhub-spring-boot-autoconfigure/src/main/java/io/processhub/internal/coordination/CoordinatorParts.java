@@ -91,7 +91,7 @@ final class CoordinatorParts {
         this.effectiveSettings = new EffectiveSettings(member, settings.shared(),
                 new OwnerStrategies(settings.distribution(), settings.redundancy()));
         this.scoreboard = new Scoreboard(member);
-        StrategyCalls strategies = new StrategyCalls(member, view, this.scoreboard, this.effectiveSettings::strategies,
+        StrategyCalls strategies = new StrategyCalls(member, view, this.scoreboard, this.effectiveSettings,
                 settings.migration(), retryDelay);
         this.quorum = new QuorumProtocol(member, times, settings.partitionTolerance(), this::highestEpoch,
                 new GrantedChildren());
@@ -163,7 +163,7 @@ final class CoordinatorParts {
         @Override
         public boolean needs(ChildKey key) {
             LocalChild child = CoordinatorParts.this.children.get(key);
-            return child != null && CoordinatorParts.this.roles.isFenced(child.role())
+            return child != null && CoordinatorParts.this.roles.isFenced(key, child.role())
                     || CoordinatorParts.this.registry.calls().isBusy(key);
         }
 

@@ -2,6 +2,8 @@ package io.processhub.internal.coordination;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 
 import io.processhub.ChildKey;
@@ -25,6 +27,16 @@ import org.jspecify.annotations.Nullable;
  * the child's thread, and what is known about the child.
  */
 final class LocalChild {
+
+    /** The number of failures in a row after which a standby takes over. */
+    private static final int FAILURES_BEFORE_TAKEOVER = 3;
+
+    /**
+     * How much longer than the maximum backoff a replica must be a standby for its
+     * earlier failures to expire. A role that returns sooner has probably failed
+     * elsewhere too.
+     */
+    private static final Duration FAILURE_EXPIRY = Duration.ofMinutes(10);
 
     private ChildSpec spec;
 
@@ -85,6 +97,11 @@ final class LocalChild {
     private boolean arriving;
 
     private boolean relocationPending;
+
+    /** Whether the last incarnation ended a series of failures, or was parked. */
+    private boolean failing;
+
+    private Instant promotedAt = Instant.MIN;
 
     private long supersededBy;
 
@@ -201,7 +218,17 @@ final class LocalChild {
     }
 
     /** Switch to another claim without restarting the child's thread. */
-    void follow(Claim claim) {
+    void follow(Claim claim, Instant now) {
+        if (claim.role() == Role.ACTIVE && role() == Role.PASSIVE) {
+            this.promotedAt = now;
+            if (this.upSince.plus(FAILURE_EXPIRY).plus(this.policy.backoff().max()).isBefore(now)) {
+                this.history = null;
+            }
+        }
+        else if (claim.role() == Role.PASSIVE && isReplaceable()) {
+            // The role was offered, and the claim remains.
+            this.offered = false;
+        }
         this.claim = claim;
         this.renewal = 0;
         this.epochsAbove = (claim.epoch() > this.epochsAbove) ? 0 : this.epochsAbove;
@@ -387,6 +414,19 @@ final class LocalChild {
         return (this.phase == ChildPhase.QUEUED) ? !this.overdue : this.phase == ChildPhase.RUNNING && !this.up;
     }
 
+    boolean keepsFailing() {
+        return this.failing;
+    }
+
+    /**
+     * Return whether this is a failing active replica that is parked or has completed its
+     * backoff.
+     */
+    boolean isReplaceable() {
+        return this.failing && role() == Role.ACTIVE
+                && (this.phase == ChildPhase.STOPPED || this.phase == ChildPhase.PARKED);
+    }
+
     /** Return whether the child cannot run on this member and should be relocated. */
     boolean needsRelocation() {
         return this.relocationPending;
@@ -467,18 +507,23 @@ final class LocalChild {
         return reason instanceof ExitReason.Completed && runningSince(now).isAfter(now.minus(this.policy.within()));
     }
 
-    /** Loading the state and creating the bean do not count as running. */
+    /**
+     * Loading the state, creating the bean and the time before a promotion do not count
+     * as running.
+     */
     private Instant runningSince(Instant now) {
-        return this.up ? this.upSince : now;
+        return this.up ? Collections.max(List.of(this.upSince, this.promotedAt)) : now;
     }
 
     /** Reset the restart history, and make the next start a new incarnation. */
     void requestRestart() {
+        this.failing = false;
         this.unstarted = false;
         this.history = null;
     }
 
     void nextIncarnation() {
+        this.failing = false;
         this.phase = ChildPhase.RUNNING;
         this.args = this.spec.args();
         this.freezeRejected = false;
@@ -521,6 +566,8 @@ final class LocalChild {
                 ? Ending.failed(failure.error()) : Ending.COMPLETED;
         this.relocationPending = this.phase == ChildPhase.PARKED
                 && this.policy.escalation() == RestartPolicy.Escalation.RELOCATE;
+        this.failing = (this.phase == ChildPhase.PARKED) ? !this.relocationPending
+                : this.history.consecutiveRestarts() >= FAILURES_BEFORE_TAKEOVER;
         return decision;
     }
 

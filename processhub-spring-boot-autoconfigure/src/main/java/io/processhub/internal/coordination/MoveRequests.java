@@ -18,6 +18,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EffectiveSettings;
@@ -200,7 +201,23 @@ final class MoveRequests {
             .sorted(Comparator.comparing(Claim::role))
             .map((claim) -> staying.get(claim.member()))
             .filter(Objects::nonNull);
-        return Stream.concat(holders, owners.stream()).distinct().limit(this.strategies.copies()).toList();
+        return Stream.concat(holders, owners.stream()).distinct().limit(this.strategies.copies(row.spec())).toList();
+    }
+
+    /**
+     * Pin an active replica whose number of replicas changes, so that it keeps running
+     * even if this member is no longer an owner. A changed placement takes precedence
+     * over any pin.
+     */
+    void specChanged(ChildRecord row, LocalChild child) {
+        if (!row.spec().placement().equals(child.spec().placement())) {
+            this.pinned.remove(row.key());
+        }
+        else if (!row.spec().replicas().equals(child.spec().replicas()) && child.role() == Role.ACTIVE
+                && this.strategies.hasOneActive(row.key()) && !this.orders.containsKey(row.key())
+                && row.spec().placement().admits(this.member.membership().self())) {
+            this.pinned.add(row.key());
+        }
     }
 
     /** Return whether a child is pinned to this member. */

@@ -15,21 +15,22 @@ import io.processhub.internal.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Promotes a standby when the active replica is lost or must leave, and notifies running
- * children when their claim changes. The active role moves for no other reason, not even
- * when a member that the distribution strategy prefers joins or returns.
+ * Promotes a standby when the active replica is lost, keeps failing or must leave, and
+ * notifies running children when their claim changes. The active role moves for no other
+ * reason, not even when a member that the distribution strategy prefers joins or returns.
  */
 record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Roles roles, Quarantine quarantine) {
 
     /**
-     * Return whether a replicated child has no active replica or has lost one of its
-     * members.
+     * Return whether a replicated child lacks a working active replica, has lost one of
+     * its members, or has too many replicas.
      */
-    boolean needsDecision(ChildRecord row, Claim held) {
+    boolean needsDecision(ChildRecord row, Claim held, LocalChild child) {
         if (row.claims().size() == 1 && held.role() == Role.ACTIVE) {
             return false;
         }
-        return this.roles.lacksActive(row) || this.roles.hasDepartedHolder(row);
+        return this.roles.lacksActive(row) || this.roles.hasDepartedHolder(row) || this.roles.hasSurplus(row)
+                || child.isReplaceable();
     }
 
     /**
@@ -80,14 +81,28 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
      * @return whether there is such a standby
      */
     boolean promoteSuccessor(ChildRecord row, Claim held, List<Member> owners) {
-        Claim heir = this.roles.standbyToPromote(row, held, owners);
+        Set<MemberId> gone = this.roles.departedHolders(row);
+        gone.add(held.member());
+        return passRole(row, held, this.roles.standbyToPromote(row, held, owners), gone);
+    }
+
+    /**
+     * Swap the roles of a local active replica that keeps failing and a healthy standby.
+     * This member keeps its claim and its restart history, so the backoff continues if
+     * the role returns.
+     * @return whether the roles are being swapped
+     */
+    boolean replaceFailing(ChildRecord row, LocalChild child) {
+        return child.isReplaceable()
+                && passRole(row, child.current(), this.roles.healthyStandby(row), this.roles.departedHolders(row));
+    }
+
+    private boolean passRole(ChildRecord row, Claim held, @Nullable Claim heir, Set<MemberId> gone) {
         if (heir == null) {
             return false;
         }
         OptionalLong granted = this.roles.requestTransferEpoch(row, Role.ACTIVE, heir.member());
         if (granted.isPresent()) {
-            Set<MemberId> gone = this.roles.departedHolders(row);
-            gone.add(held.member());
             this.children.offer(row.key());
             this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), gone, heir.member(), granted.getAsLong(),
                     Quarantine.markOf(held)));
@@ -128,7 +143,7 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
     }
 
     private void follow(LocalChild child, Claim claim) {
-        child.follow(claim);
+        child.follow(claim, this.member.now());
         if (child.phase() == ChildPhase.RUNNING) {
             this.member.outbox().add(child.changeClaim());
         }

@@ -255,6 +255,7 @@ final class Reconciler {
 
     private void reconcileHeld(ChildRecord row, Claim claim, LocalChild child) {
         if (row.revision() != child.revision() && !row.isRemoved()) {
+            this.moveRequests.specChanged(row, child);
             this.restarts.change(row, child);
         }
         if (claim.epoch() != child.epoch()) {
@@ -299,7 +300,7 @@ final class Reconciler {
                         report.incarnation(), report.error()));
         }
         else if (!row.isPaused() && (child.phase() == ChildPhase.STOPPED || this.children.mayMove(row.key())
-                || this.member.isDraining() || this.promotions.needsDecision(row, claim))) {
+                || this.member.isDraining() || this.promotions.needsDecision(row, claim, child))) {
             this.decisions.add(row);
         }
     }

@@ -208,7 +208,10 @@ final class Restarts {
             return;
         }
         this.member.work().soon(child.key());
-        if (!mayStart(child)) {
+        ChildRecord row = this.registry.view().get(child.key());
+        // Reconciliation passes the active role to the standby, and then restarts the
+        // child.
+        if (child.keepsFailing() && row != null && this.roles.healthyStandby(row) != null || !mayStart(child)) {
             child.awaitStart();
         }
         else if (!enqueue(child, true)) {
@@ -223,8 +226,8 @@ final class Restarts {
     /** Start a stopped child that stays on this member and may run under its claim. */
     void startStopped(LocalChild child) {
         this.member.work().soon(child.key());
-        if (!enqueue(child, false)) {
-            launch(child, false);
+        if (!enqueue(child, child.keepsFailing())) {
+            launch(child, child.keepsFailing());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.processhub.internal.coordination;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies, LeaseTimes times) {
 
-    boolean isFenced(Role role) {
-        return this.quorum.voting().isRequired() && role == Role.ACTIVE && this.strategies.hasOneActive();
+    boolean isFenced(ChildKey key, Role role) {
+        return this.quorum.voting().isRequired() && role == Role.ACTIVE && this.strategies.hasOneActive(key);
     }
 
     /**
@@ -36,7 +37,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
      * reserve the child for this member.
      */
     boolean permit(ChildKey key, Claim claim) {
-        return !isFenced(claim.role()) || this.quorum.grants().permit(key, claim.epoch());
+        return !isFenced(key, claim.role()) || this.quorum.grants().permit(key, claim.epoch());
     }
 
     /**
@@ -44,7 +45,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
      * that of the claim.
      */
     boolean isAhead(ChildKey key, Claim claim) {
-        return isFenced(claim.role()) && this.quorum.grants().isAhead(key, claim.epoch());
+        return isFenced(key, claim.role()) && this.quorum.grants().isAhead(key, claim.epoch());
     }
 
     /**
@@ -53,7 +54,8 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
      */
     boolean isTakenAway(LocalChild child) {
         long granted = this.quorum.lease().epochOf(child.key());
-        return isFenced(child.role()) && (child.needsEpochs() ? granted < child.epoch() : granted != child.epoch());
+        return isFenced(child.key(), child.role())
+                && (child.needsEpochs() ? granted < child.epoch() : granted != child.epoch());
     }
 
     /**
@@ -64,7 +66,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
     OptionalLong requestEpoch(ChildKey key, Role role, long above, long preferred) {
         long last = ChildTraits.lastEpoch(key, above);
         long next = Math.max(preferred, last + 1);
-        if (isFenced(role)) {
+        if (isFenced(key, role)) {
             return this.quorum.grants().epochFor(key, last, next);
         }
         return mayAdd(key) ? OptionalLong.of(next) : OptionalLong.empty();
@@ -75,7 +77,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
      */
     OptionalLong requestTransferEpoch(ChildRecord row, Role role, MemberId to) {
         long last = ChildTraits.lastEpoch(row.key(), row.epoch());
-        if (isFenced(role)) {
+        if (isFenced(row.key(), role)) {
             return this.quorum.grants().epochForHandover(row.key(), to, last);
         }
         return mayAdd(row.key()) ? OptionalLong.of(last + 1) : OptionalLong.empty();
@@ -108,7 +110,8 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
 
     /** Return whether a replica is the sole replica or the single active one. */
     boolean ownsState(LocalChild child) {
-        return this.strategies.copies() == 1 || child.role() == Role.ACTIVE && this.strategies.hasOneActive();
+        return child.role() == Role.ACTIVE
+                && (this.strategies.copies(child.spec()) == 1 || this.strategies.hasOneActive(child.key()));
     }
 
     /**
@@ -117,7 +120,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
      * two instances would otherwise be active at once.
      */
     boolean movesHot(LocalChild child) {
-        boolean overlaps = this.strategies.copies() == 1 || !this.strategies.hasOneActive();
+        boolean overlaps = this.strategies.copies(child.spec()) == 1 || !this.strategies.hasOneActive(child.key());
         return this.strategies.isHot() && (overlaps || handsOver(child));
     }
 
@@ -149,7 +152,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
 
     /** Return whether the child should have one active replica and has none. */
     boolean lacksActive(ChildRecord row) {
-        return !row.isRemoved() && this.strategies.hasOneActive() && !has(live(row), Role.ACTIVE);
+        return !row.isRemoved() && this.strategies.hasOneActive(row.key()) && !has(live(row), Role.ACTIVE);
     }
 
     private static boolean has(List<Claim> claims, Role role) {
@@ -183,13 +186,47 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
      * the given claim is not that of the single active replica.
      */
     @Nullable Claim standbyToPromote(ChildRecord row, Claim held, List<Member> owners) {
-        if (held.role() != Role.ACTIVE || !this.strategies.hasOneActive()) {
+        if (held.role() != Role.ACTIVE || !this.strategies.hasOneActive(row.key())) {
             return null;
         }
         Claim next = successor(row, owners);
         boolean fit = next != null && next.state() != Claim.State.FAILED
                 && owners.stream().anyMatch((owner) -> owner.id().equals(next.member()));
         return fit ? next : null;
+    }
+
+    /**
+     * Return the standby that should replace a failing active replica, or {@code null} if
+     * none is healthy. The search begins after this member's claim, so all standbys get a
+     * turn.
+     */
+    @Nullable Claim healthyStandby(ChildRecord row) {
+        List<Claim> claims = new ArrayList<>(row.claims());
+        Collections.rotate(claims, -claims.indexOf(row.claimOf(this.member.self())));
+        return claims.stream()
+            .filter((claim) -> claim.role() == Role.PASSIVE && this.strategies.hasOneActive(row.key()))
+            .filter((claim) -> claim.state() == Claim.State.RUNNING && claim.error() == null)
+            .filter((claim) -> this.member.membership()
+                .staying()
+                .stream()
+                .map(Member::id)
+                .anyMatch(claim.member()::equals))
+            .findFirst()
+            .orElse(null);
+    }
+
+    /** Return whether a child has more replicas than it should have. */
+    boolean hasSurplus(ChildRecord row) {
+        return row.claims().size() > 1 && live(row).size() > this.strategies.copies(row.spec());
+    }
+
+    /**
+     * Return whether a standby must end because the number of replicas has fallen. That
+     * includes a standby on an owner, if the active replica runs elsewhere.
+     */
+    boolean isSurplus(ChildRecord row, Claim held, List<Member> owners) {
+        return hasSurplus(row) && this.strategies.hasOneActive(row.key()) && !lacksActive(row)
+                && inOrder(live(row), owners).indexOf(held) >= this.strategies.copies(row.spec()) - 1;
     }
 
     /** Return the standby claims: first those of owners, then those of other members. */
@@ -217,8 +254,9 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
      * all other cases the role is unchanged.
      */
     Role expectedRole(ChildRecord row, Claim held, List<Member> owners) {
-        Role others = this.strategies.role(Math.max(1, this.strategies.copies() - 1));
-        if (!this.strategies.hasOneActive()) {
+        int copies = this.strategies.copies(row.spec());
+        Role others = this.strategies.role(Math.max(1, copies - 1));
+        if (!this.strategies.hasOneActive(row.key())) {
             return (others == Role.ACTIVE) ? others : held.role();
         }
         if (row.claims().size() < 2) {
@@ -234,7 +272,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
             .findFirst()
             .filter(held.member()::equals)
             .isPresent();
-        return (others == Role.PASSIVE && active.size() > 1 && !first) ? Role.PASSIVE : held.role();
+        return ((others == Role.PASSIVE || copies > 1) && active.size() > 1 && !first) ? Role.PASSIVE : held.role();
     }
 
     /**
@@ -243,7 +281,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
      * has no claim yet.
      */
     @Nullable Role toTake(ChildRecord row, List<Member> owners, int place) {
-        if (!this.strategies.hasOneActive()) {
+        if (!this.strategies.hasOneActive(row.key())) {
             return this.strategies.role(place);
         }
         if (!lacksActive(row)) {

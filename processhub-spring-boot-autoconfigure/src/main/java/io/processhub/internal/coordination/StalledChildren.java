@@ -164,7 +164,8 @@ final class StalledChildren {
             return StallStep.OWNER;
         }
         // If the child is not waiting for the voters, a registry command must be failing.
-        boolean granted = !this.roles.isFenced(claim.role()) || this.quorum.lease().epochOf(row.key()) >= claim.epoch();
+        boolean granted = !this.roles.isFenced(row.key(), claim.role())
+                || this.quorum.lease().epochOf(row.key()) >= claim.epoch();
         return granted ? StallStep.REGISTRY : StallStep.GRANT;
     }
 

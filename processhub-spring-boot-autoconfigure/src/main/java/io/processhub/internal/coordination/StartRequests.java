@@ -92,7 +92,7 @@ final class StartRequests {
         this.strategies.refusals(start.unacknowledged())
             .forEach((key, reason) -> start.fail(new ChildError.Refused(key, reason)));
         sendNext(start);
-        if (this.strategies.copies() > 1) {
+        if (call.specs().stream().anyMatch((spec) -> this.strategies.copies(spec) > 1)) {
             this.member.later(call.timeout().dividedBy(2), () -> seekReplicas(request));
         }
         completeIfDone(start);

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -19,8 +18,9 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.MigrationStrategy;
 import io.processhub.Role;
+import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.LocalMember;
-import io.processhub.internal.protocol.OwnerStrategies;
 import io.processhub.internal.protocol.StrategyGuard;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.registry.Scoreboard;
@@ -39,7 +39,7 @@ final class StrategyCalls {
 
     private final Scoreboard scoreboard;
 
-    private final Supplier<OwnerStrategies> owners;
+    private final EffectiveSettings settings;
 
     private final MigrationStrategy migration;
 
@@ -51,12 +51,12 @@ final class StrategyCalls {
 
     private final StrategyGuard migrationGuard;
 
-    StrategyCalls(LocalMember member, RegistryView view, Scoreboard scoreboard, Supplier<OwnerStrategies> owners,
+    StrategyCalls(LocalMember member, RegistryView view, Scoreboard scoreboard, EffectiveSettings settings,
             MigrationStrategy migration, Duration retryDelay) {
         this.member = member;
         this.view = view;
         this.scoreboard = scoreboard;
-        this.owners = owners;
+        this.settings = settings;
         this.migration = migration;
         this.retryDelay = retryDelay;
         this.distributionGuard = new StrategyGuard("distribution", member.outbox());
@@ -64,19 +64,26 @@ final class StrategyCalls {
         this.migrationGuard = new StrategyGuard("migration", member.outbox());
     }
 
-    /** Return the number of replicas of each child, or 1 if the strategy fails. */
-    int copies() {
+    /** Return the number of replicas of a child. */
+    int copies(ChildSpec spec) {
+        return this.redundancyGuard.invoke(() -> this.settings.copies(spec, copies()), 1);
+    }
+
+    /** Return the hub's number of replicas, or 1 if the strategy fails. */
+    private int copies() {
         int members = this.member.membership().members().size();
-        return Math.max(1, this.redundancyGuard.invoke(() -> this.owners.get().redundancy().copies(members), 1));
+        return Math.max(1,
+                this.redundancyGuard.invoke(() -> this.settings.strategies().redundancy().copies(members), 1));
     }
 
     Role role(int owner) {
-        return this.redundancyGuard.invoke(() -> this.owners.get().redundancy().role(owner), Role.ACTIVE);
+        return this.redundancyGuard.invoke(() -> this.settings.strategies().redundancy().role(owner), Role.ACTIVE);
     }
 
     /** Return whether at most one replica may be active; true if the strategy fails. */
-    boolean hasOneActive() {
-        return this.redundancyGuard.invoke(() -> this.owners.get().redundancy().hasOneActive(), true);
+    boolean hasOneActive(ChildKey key) {
+        return ChildTraits.of(key).neverOverlaps()
+                || this.redundancyGuard.invoke(() -> this.settings.strategies().redundancy().hasOneActive(), true);
     }
 
     /**
@@ -114,8 +121,8 @@ final class StrategyCalls {
     }
 
     private @Nullable Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
-        return this.distributionGuard.invoke(() -> known(this.owners.get().distribution().owners(specs, context),
-                context.members(), context.copies()));
+        return this.distributionGuard
+            .invoke(() -> known(this.settings.distribution().owners(specs, context), specs, context));
     }
 
     /**
@@ -123,26 +130,27 @@ final class StrategyCalls {
      * if it can, without checking that it is the owner.
      */
     boolean trustsCaller() {
-        return this.distributionGuard.invoke(() -> this.owners.get().distribution().trustsCaller(), false);
+        return this.distributionGuard.invoke(() -> this.settings.distribution().trustsCaller(), false);
     }
 
     /** Return whether ownership depends on the load of the members. */
     boolean usesLoad() {
-        return this.distributionGuard.invoke(() -> this.owners.get().distribution().loadSampling() != null, false);
+        return this.distributionGuard.invoke(() -> this.settings.distribution().loadSampling() != null, false);
     }
 
     /** Return the children to reject and the reasons; none if the strategy fails. */
     Map<ChildKey, String> refusals(Collection<ChildSpec> specs) {
         DistributionContext context = placements(this.member.membership().up());
-        return this.distributionGuard.invoke(() -> this.owners.get().distribution().refusals(specs, context), Map.of());
+        return this.distributionGuard.invoke(() -> this.settings.distribution().refusals(specs, context), Map.of());
     }
 
-    private static Map<ChildKey, List<Member>> known(Map<ChildKey, List<Member>> owners, List<Member> members,
-            int copies) {
+    private Map<ChildKey, List<Member>> known(Map<ChildKey, List<Member>> owners, Collection<ChildSpec> specs,
+            DistributionContext context) {
         Map<MemberId, Member> byId = new HashMap<>();
-        members.forEach((member) -> byId.put(member.id(), member));
+        context.members().forEach((member) -> byId.put(member.id(), member));
         Map<ChildKey, List<Member>> known = LinkedHashMap.newLinkedHashMap(owners.size());
-        owners.forEach((key, named) -> known.put(key, known(named, byId, copies)));
+        specs.forEach((spec) -> known.put(spec.key(),
+                known(owners.getOrDefault(spec.key(), List.of()), byId, this.settings.copies(spec, context.copies()))));
         return known;
     }
 

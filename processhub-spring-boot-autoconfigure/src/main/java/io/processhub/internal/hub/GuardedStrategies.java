@@ -97,11 +97,11 @@ record GuardedStrategies(EffectiveSettings settings) implements DistributionStra
 
     @Override
     public boolean signals(Role role) {
-        return ROLES.invoke(() -> redundancy().signals(role), false);
+        return ROLES.invoke(() -> this.settings.signals(role), false);
     }
 
     private DistributionStrategy distribution() {
-        return this.settings.strategies().distribution();
+        return this.settings.distribution();
     }
 
     private RedundancyStrategy redundancy() {

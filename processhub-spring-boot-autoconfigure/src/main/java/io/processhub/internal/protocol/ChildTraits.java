@@ -9,7 +9,8 @@ import io.processhub.ChildKey;
  * @param startsOnDemand whether any call starts the child
  * @param hasTransientRecord whether the registry record exists only while the child runs
  * @param stateOutlivesRecord whether the state is retained when the record is removed
- * @param neverOverlaps whether a move ends the old instance first under every strategy
+ * @param neverOverlaps whether there is one instance under every strategy, even during a
+ * move
  * @param reservedEpochs how many epochs after its own a claim may use
  */
 public record ChildTraits(boolean startsOnDemand, boolean hasTransientRecord, boolean stateOutlivesRecord,

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
+import io.processhub.ChildSpec;
+import io.processhub.DistributionStrategy;
 import io.processhub.Member;
+import io.processhub.Role;
 
 /**
  * Makes all members use the same strategies while their settings differ, as they do
@@ -30,6 +33,9 @@ public final class EffectiveSettings {
 
     private volatile MovePause pause = MovePause.NONE;
 
+    /** Whether all members apply a child's own number of replicas. */
+    private volatile boolean childReplicas = true;
+
     /**
      * Create an instance for a member that has not seen any other member yet.
      * @param strategies the strategies for this member's own settings
@@ -46,12 +52,40 @@ public final class EffectiveSettings {
     private void introduce() {
         this.member.membership()
             .profile(this.member.self(), new MemberProfile(this.own.values(), this.pause, true,
-                    this.own.startIntervals(), new LimitMessage.Limits(this.own.messageLimits())));
+                    this.own.startIntervals(), new LimitMessage.Limits(this.own.messageLimits()), true));
     }
 
     /** Return the strategies that all members currently use. */
     public OwnerStrategies strategies() {
         return this.strategies;
+    }
+
+    /** Return the current distribution strategy, which selects {@link #copies} owners. */
+    public DistributionStrategy distribution() {
+        return new ReplicaCountDistribution(this.strategies.distribution(), this::copies);
+    }
+
+    /**
+     * Return the number of replicas of a child.
+     * @param hubCopies the number that the redundancy strategy specifies
+     */
+    public int copies(ChildSpec spec, int hubCopies) {
+        ChildTraits traits = ChildTraits.of(spec.key());
+        if (!traits.neverOverlaps()) {
+            return this.childReplicas ? spec.replicas().orElse(hubCopies) : hubCopies;
+        }
+        // The previous release runs standbys of schedules.
+        boolean standbys = !this.childReplicas && !traits.startsOnDemand()
+                && this.strategies.redundancy().hasOneActive();
+        return standbys ? hubCopies : 1;
+    }
+
+    /**
+     * Return whether children are notified of a role. This member's code may rely on its
+     * own setting.
+     */
+    public boolean signals(Role role) {
+        return this.ownStrategies.redundancy().signals(role) || this.strategies.redundancy().signals(role);
     }
 
     /**
@@ -114,7 +148,10 @@ public final class EffectiveSettings {
             .findFirst()
             .orElseGet(this.member.membership()::self);
         follow(oldest);
-
+        MembershipView membership = this.member.membership();
+        this.childReplicas = membership.members()
+            .stream()
+            .allMatch((member) -> membership.profile(member.id()).childReplicas());
         Map<String, String> found = new TreeMap<>();
         this.member.membership().members().forEach((member) -> compare(member, found));
         List<String> now = List.copyOf(found.values());

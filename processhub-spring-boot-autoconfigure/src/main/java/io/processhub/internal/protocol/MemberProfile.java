@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param startIntervals the time between two starts for each child type that the member
  * limits, or {@code null} if its version is unsupported
  * @param limits its limits of messages, or {@code null} if its version is unsupported
+ * @param childReplicas whether its version applies a child's own number of replicas
  */
 public record MemberProfile(Map<String, String> settings, @Nullable MovePause pause, boolean hostsRanges,
-        @Nullable Map<String, Duration> startIntervals, LimitMessage.@Nullable Limits limits) {
+        @Nullable Map<String, Duration> startIntervals, LimitMessage.@Nullable Limits limits, boolean childReplicas) {
 
     /** The profile of a member that has not sent one. */
-    public static final MemberProfile NONE = new MemberProfile(Map.of(), null, false, null, null);
+    public static final MemberProfile NONE = new MemberProfile(Map.of(), null, false, null, null, true);
 
     public MemberProfile {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));

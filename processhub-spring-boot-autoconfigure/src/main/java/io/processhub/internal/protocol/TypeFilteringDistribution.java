@@ -13,7 +13,6 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
-import io.processhub.MemberId;
 
 /**
  * Restricts a distribution strategy to the members whose application has a child's type.
@@ -50,35 +49,10 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
         });
     }
 
-    /**
-     * A {@link DistributionContext} that is restricted to the given members and the
-     * children that they can run.
-     */
-    private record RestrictedContext(List<Member> members, DistributionContext context) implements DistributionContext {
-
-        @Override
-        public int copies() {
-            return this.context.copies();
-        }
-
-        @Override
-        public List<MemberId> holders(ChildKey key) {
-            return this.context.holders(key);
-        }
-
-        @Override
-        public Collection<ChildSpec> children() {
-            return this.context.children()
-                .stream()
-                .filter((spec) -> this.members.stream().anyMatch((member) -> member.knows(spec.type())))
-                .toList();
-        }
-
-        @Override
-        public double load(MemberId member) {
-            return this.context.load(member);
-        }
-
+    /** Restrict a context to the given members and the children that they can run. */
+    private static DistributionContext restricted(List<Member> members, DistributionContext context) {
+        return new AdjustedContext(context, members, context.copies(),
+                (spec) -> members.stream().anyMatch((member) -> member.knows(spec.type())));
     }
 
     private static boolean isUnrestricted(List<Group> groups, List<Member> members) {
@@ -97,8 +71,7 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
         List<Member> members = context.members();
         List<Group> groups = groups(specs, members);
         return isUnrestricted(groups, members) ? this.strategy.owners(specs, context)
-                : perGroup(groups,
-                        (group) -> this.strategy.owners(group.specs(), new RestrictedContext(group.members(), context)),
+                : perGroup(groups, (group) -> this.strategy.owners(group.specs(), restricted(group.members(), context)),
                         (spec) -> List.of());
     }
 
@@ -109,8 +82,7 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
         if (members.isEmpty() || isUnrestricted(groups, members)) {
             return this.strategy.refusals(specs, context);
         }
-        return perGroup(groups,
-                (group) -> this.strategy.refusals(group.specs(), new RestrictedContext(group.members(), context)),
+        return perGroup(groups, (group) -> this.strategy.refusals(group.specs(), restricted(group.members(), context)),
                 (spec) -> "no member that accepts children has its type '" + spec.type() + "'");
     }
 

@@ -15,7 +15,6 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
-import io.processhub.MemberId;
 
 /**
  * Spreads the replicas of each child evenly over the zones. If a strategy selects several
@@ -46,7 +45,9 @@ public record ZoneAwareDistribution(DistributionStrategy strategy) implements De
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
         Map<ChildKey, List<Member>> owners = this.strategy.owners(specs, context);
         return applies(context.members(), context.copies())
-                ? spread(specs, owners, (crowded) -> this.strategy.owners(crowded, new RankingContext(context)))
+                ? spread(specs, owners,
+                        (crowded) -> this.strategy.owners(crowded,
+                                new AdjustedContext(context, context.members(), context.members().size(), (_) -> true)))
                 : owners;
     }
 
@@ -102,36 +103,6 @@ public record ZoneAwareDistribution(DistributionStrategy strategy) implements De
     @Override
     public Map<ChildKey, String> refusals(Collection<ChildSpec> specs, DistributionContext context) {
         return this.strategy.refusals(specs, context);
-    }
-
-    /** A context that requests one replica for each member. */
-    private record RankingContext(DistributionContext context) implements DistributionContext {
-
-        @Override
-        public int copies() {
-            return this.context.members().size();
-        }
-
-        @Override
-        public List<Member> members() {
-            return this.context.members();
-        }
-
-        @Override
-        public List<MemberId> holders(ChildKey key) {
-            return this.context.holders(key);
-        }
-
-        @Override
-        public Collection<ChildSpec> children() {
-            return this.context.children();
-        }
-
-        @Override
-        public double load(MemberId member) {
-            return this.context.load(member);
-        }
-
     }
 
 }

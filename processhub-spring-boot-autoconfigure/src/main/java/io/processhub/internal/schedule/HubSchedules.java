@@ -192,10 +192,7 @@ public final class HubSchedules implements SmartInitializingSingleton, Disposabl
     }
 
     private void register(Schedule schedule, HubParts hub) {
-        if (!hub.hub().ownership().redundancy().hasOneActive()) {
-            throw Schedule.invalid(schedule.method(),
-                    "its hub runs several active replicas of each child, so each replica would run it");
-        }
+
         ((SpringChildTypes) hub.types()).addInternal(schedule.childId(),
                 this.beans.getBeanNamesForType(ScheduleChild.class)[0]);
     }

@@ -89,7 +89,7 @@ public final class InjectedState implements State<Object> {
         State<Object> state = this.loaded;
         if (state == null) {
             throw new ChildStateException(this.key,
-                    "is available only after the bean has been created, and only to the single active replica. Use it in a call, in run or in onActivate.",
+                    "is available only after the bean has been created, and never to a standby or under active-active replication. Use it in a call, in run or in onActivate, while role() is ACTIVE.",
                     null);
         }
         return state;

@@ -13,8 +13,10 @@ import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.OwnerStrategies;
+import io.processhub.internal.protocol.SharedSettings;
 import io.processhub.internal.protocol.StrategyGuard;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.registry.Scoreboard;
@@ -38,8 +40,10 @@ class StrategyCallsTest {
     private final LocalMember member = new LocalMember(CoordinatorHarness.A, 0);
 
     private StrategyCalls calls(DistributionStrategy distribution) {
-        return new StrategyCalls(this.member, new RegistryView(), new Scoreboard(this.member),
-                () -> new OwnerStrategies(distribution, new Singularity()), new ColdSwap(), Duration.ofSeconds(1));
+        return new StrategyCalls(
+                this.member, new RegistryView(), new Scoreboard(this.member), new EffectiveSettings(this.member,
+                        SharedSettings.NONE, new OwnerStrategies(distribution, new Singularity())),
+                new ColdSwap(), Duration.ofSeconds(1));
     }
 
     private void assertReported(String what) {

@@ -49,7 +49,6 @@ class EntityStartupClusterTest {
             wallet.idle=soon                           | invalid idleTimeout
             wallet.idle=10                             | has no unit
             wallet.idle=0s                             | out of range
-            processhub.redundancy.strategy=replication | cannot have replicas
             processhub.max-active-entities=0           | expected: 1 or more
             processhub.save-timeout=0s                 | expected: more than 0
             """)

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
+import io.processhub.ChildSpec;
 import io.processhub.Member;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.redundancy.Singularity;
@@ -41,7 +42,7 @@ class EffectiveSettingsTest {
         MembershipView directory = this.member.membership();
         directory.nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(eldest.node(), A.node())), Instant.EPOCH);
         directory.introduce(eldest, Instant.EPOCH);
-        directory.profile(eldest.id(), new MemberProfile(settings, null, true, null, null));
+        directory.profile(eldest.id(), new MemberProfile(settings, null, true, null, null, true));
         this.effectiveSettings.membersChanged();
         return this.member.outbox()
             .take((rows) -> List.of())
@@ -70,6 +71,20 @@ class EffectiveSettingsTest {
     }
 
     @Test
+    void numberOfTheHubAppliesBesideThePreviousRelease() {
+        List<ChildSpec> specs = List.of(ChildSpec.of("own", "feed", null).replicas(3),
+                ChildSpec.of("@schedule/job", "job", null),
+                EntityRanges.spec("wallet", EntityRanges.allOf("wallet").getFirst()));
+        meet(B, Map.of());
+        this.member.membership().profile(B.id(), new MemberProfile(Map.of(), null, true, null, null, false));
+        this.effectiveSettings.membersChanged();
+        assertThat(specs).map((spec) -> this.effectiveSettings.copies(spec, 2)).containsExactly(2, 2, 1);
+        this.member.membership().leave(B.id(), Instant.EPOCH);
+        this.effectiveSettings.membersChanged();
+        assertThat(specs).map((spec) -> this.effectiveSettings.copies(spec, 2)).containsExactly(3, 1, 1);
+    }
+
+    @Test
     void memberThatPublishesNoSettingsIsAssumedToAgree() {
         assertThat(meet(B, Map.of())).isEmpty();
         assertThat(this.effectiveSettings.strategies()).isEqualTo(this.own.withRanges());
@@ -82,7 +97,8 @@ class EffectiveSettingsTest {
         this.effectiveSettings.pauseMoves(true);
         assertThat(logged()).singleElement().asString().contains("Moves are paused");
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), true, null, null))).isTrue();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), true, null, null, true)))
+            .isTrue();
         assertThat(this.effectiveSettings.areMovesPaused()).isTrue();
         assertThat(logged()).isEmpty();
     }
@@ -91,10 +107,10 @@ class EffectiveSettingsTest {
     @Test
     void endedPauseIsNotLogged() {
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), true, null, null))).isTrue();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), true, null, null, true))).isTrue();
         assertThat(logged()).isEmpty();
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), true, null, null))).isFalse();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), true, null, null, true))).isFalse();
         assertThat(this.effectiveSettings.areMovesPaused()).isFalse();
     }
 

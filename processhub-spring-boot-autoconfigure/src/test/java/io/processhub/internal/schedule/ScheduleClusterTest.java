@@ -379,15 +379,12 @@ class ScheduleClusterTest {
 
     @Test
     @Tag("extended")
-    void standbyDoesNotRunTheSchedule() {
-        this.cluster
-            .properties(EVERY_MINUTE, "processhub.redundancy.strategy=replication",
-                    "processhub.redundancy.replication.model=active-passive")
-            .start(2);
-        await().until(() -> this.cluster.hub().find(JOB).filter((child) -> child.claims().size() == 2).isPresent());
+    void scheduleHasOneInstanceUnderActiveActiveReplication() {
+        this.cluster.properties(EVERY_MINUTE, "processhub.redundancy.strategy=replication").start(2);
         awaitNext("job", "12:01");
         advance(30);
         awaitNext("job", "12:02");
+        assertThat(this.cluster.hub().find(JOB).orElseThrow().claims()).hasSize(1);
         this.cluster.kill(this.cluster.awaitRunning(JOB));
         awaitNext("job", "12:02");
         assertNoFurtherRun();

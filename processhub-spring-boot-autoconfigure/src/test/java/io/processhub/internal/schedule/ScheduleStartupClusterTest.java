@@ -53,19 +53,17 @@ class ScheduleStartupClusterTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|',
-            textBlock = """
-                    cron=0 0 2 * *                              | must consist of 6 fields
-                    cron=0 0 0 30 2 *                           | is never due
-                    zone=Berlin                                 | Unknown time-zone ID: Berlin
-                    rate=5s                                     | exactly one of
-                    cron=;rate=5000                             | needs a unit
-                    cron=;rate=0s                               | at least 1 ms
-                    name=a/b                                    | must consist of
-                    name=other                                  | is also used by
-                    hub=billing                                 | must name one of the hubs
-                    processhub.redundancy.strategy=replication;processhub.redundancy.replication.model=active-active | each replica would run it
-                    """)
+    @CsvSource(delimiter = '|', textBlock = """
+            cron=0 0 2 * *                              | must consist of 6 fields
+            cron=0 0 0 30 2 *                           | is never due
+            zone=Berlin                                 | Unknown time-zone ID: Berlin
+            rate=5s                                     | exactly one of
+            cron=;rate=5000                             | needs a unit
+            cron=;rate=0s                               | at least 1 ms
+            name=a/b                                    | must consist of
+            name=other                                  | is also used by
+            hub=billing                                 | must name one of the hubs
+            """)
     void invalidAnnotationStopsTheStart(String properties, String problem) {
         assertThatException().isThrownBy(() -> start(Configurable.class, properties.split(";")))
             .withMessageContainingAll("$Configurable.", problem);

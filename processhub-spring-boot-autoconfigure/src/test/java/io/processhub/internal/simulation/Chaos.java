@@ -314,6 +314,19 @@ final class Chaos {
     }
 
     /**
+     * Run with children whose numbers of replicas change, and whose active replicas keep
+     * failing.
+     */
+    static int changingReplicas(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy strategy,
+            Consumer<RandomRun> course) {
+        return run(seed, null, tolerance, (run) -> {
+            run.simulation().setup().useRedundancy(strategy);
+            run.simulation().setup().allowReplicas(3);
+            course.accept(run);
+        });
+    }
+
+    /**
      * Run with a warm standby for each child.
      * @return how often a promoted replica continued from another replica's checkpoint
      */

@@ -69,7 +69,8 @@ final class ConvergenceAudit {
         }
         List<Member> members = this.simulation.alive().getFirst().members();
         running.checkOwners(new ConsistentHashing(this.setup.ring(members.getFirst().id().value())), members,
-                this.setup.redundancy().copies(members.size()), this.setup.hasOneActive());
+                (key) -> map.row(key).spec().replicas().orElse(this.setup.redundancy().copies(members.size())),
+                this.setup.hasOneActive());
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
+import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 
 /**
@@ -99,6 +100,33 @@ final class RandomFaults {
         List<ChildKey> keys = some();
         this.simulation.note("change at " + node.name() + " " + keys);
         this.simulation.client().change(node, keys);
+    }
+
+    /** Give some children another number of replicas, or that of the hub. */
+    void changeReplicas(SimNode node) {
+        List<ChildKey> keys = some();
+        int replicas = this.random.nextInt(this.simulation.setup().maxReplicas() + 1);
+        this.simulation.note(replicas + " replicas at " + node.name() + " " + keys);
+        this.simulation.settling().onManualMove();
+        this.simulation.client()
+            .update(node,
+                    keys.stream()
+                        .map(Simulation::spec)
+                        .map((spec) -> (replicas > 0) ? spec.replicas(replicas) : spec)
+                        .toList());
+    }
+
+    /** Make a member's active replicas fail repeatedly, so that standbys take over. */
+    void refuse(SimNode node) {
+        this.simulation.note("upstream refuses " + node.name());
+        for (int i = 0; i < 10; i++) {
+            this.simulation.scheduler()
+                .after(Duration.ofMillis(200L * i), () -> node.children().replicas().forEach((key, claim) -> {
+                    if (claim.role() == Role.ACTIVE) {
+                        node.children().fail(key);
+                    }
+                }));
+        }
     }
 
     /** Crash a member, and sometimes a second one at the same time. */

@@ -95,6 +95,7 @@ final class RandomRun {
             if (this.changes) {
                 this.faults.change(this.faults.any(this.simulation.alive()));
             }
+            disturbReplicas();
             if (this.pauses) {
                 this.faults.pauseOrResume(this.faults.any(this.simulation.alive()));
             }
@@ -105,6 +106,15 @@ final class RandomRun {
         }
         else {
             this.simulation.settling().settle(true);
+        }
+    }
+
+    private void disturbReplicas() {
+        if (this.simulation.setup().maxReplicas() > 1 && this.random.nextBoolean()) {
+            this.faults.changeReplicas(this.faults.any(this.simulation.alive()));
+            if (this.random.nextInt(3) == 0) {
+                this.faults.refuse(this.faults.any(this.simulation.alive()));
+            }
         }
     }
 
@@ -144,6 +154,7 @@ final class RandomRun {
                             RandomFaults.KEYS.stream().limit(2).map(Simulation::spec).toList());
             }
             this.simulation.run(Duration.ofMillis(this.random.nextInt(700)));
+            disturbReplicas();
             this.faults.injectFault(this.faults.any(this.simulation.alive()));
         }
     }

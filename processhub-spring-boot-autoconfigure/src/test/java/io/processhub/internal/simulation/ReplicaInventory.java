@@ -1,17 +1,16 @@
 package io.processhub.internal.simulation;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
@@ -82,9 +81,11 @@ final class ReplicaInventory {
      * Check that every child runs on its owners, with the expected number of active
      * replicas.
      */
-    void checkOwners(DistributionStrategy distribution, List<Member> members, int copies, boolean oneActive) {
-        List<ChildSpec> specs = new ArrayList<>(keys().stream().map(Simulation::spec).toList());
-        distribution.owners(specs, members, copies).forEach((key, owners) -> {
+    void checkOwners(DistributionStrategy distribution, List<Member> members, ToIntFunction<ChildKey> copies,
+            boolean oneActive) {
+        keys().forEach((key) -> {
+            List<Member> owners = distribution.owners(List.of(Simulation.spec(key)), members, copies.applyAsInt(key))
+                .get(key);
             Map<MemberId, Claim> claims = of(key);
             Set<MemberId> due = owners.stream().map(Member::id).collect(Collectors.toCollection(TreeSet::new));
             if (!due.equals(claims.keySet())) {

@@ -13,6 +13,7 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
 import io.processhub.Role;
 import io.processhub.migration.HotSwap;
+import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
@@ -61,6 +62,28 @@ class ReplicationSimulationTest {
     void childrenThatFailOnTheirOwnerAreRelocatedAndNeverRunTwice(PartitionToleranceStrategy tolerance) {
         assertCallsComplete(4 * SEEDS, (seed) -> Chaos.relocating(seed, tolerance, (seed % 2 == 0) ? new Singularity()
                 : new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("tolerances")
+    void childrenChangeTheirOwnNumbersDuringFaults(PartitionToleranceStrategy tolerance) {
+        List<RedundancyStrategy> hubs = List.of(new Singularity(), new Singularity(), new Singularity(),
+                new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE),
+                new Replication(new Factor(2), Model.ACTIVE_ACTIVE, Signal.NONE));
+        assertCallsComplete(5 * SEEDS, (seed) -> Chaos.changingReplicas(seed, tolerance,
+                hubs.get(Math.floorMod(seed, hubs.size())), RandomRun::play));
+    }
+
+    @Tag("extended")
+    @ParameterizedTest
+    @MethodSource({ "quorums", "arbiter" })
+    void oneReplicaIsActiveWhileNumbersChangeAndMembersCompete(PartitionToleranceStrategy tolerance) {
+        assertCallsComplete(2 * SEEDS, (seed) -> Chaos.changingReplicas(seed, tolerance, new Singularity(),
+                (seed % 2 == 0) ? RandomRun::fight : RandomRun::play));
+    }
+
+    static Stream<PartitionToleranceStrategy> arbiter() {
+        return Stream.of(new DatabaseArbiter(Duration.ofSeconds(30)));
     }
 
     private static Stream<PartitionToleranceStrategy> tolerances() {

@@ -200,8 +200,12 @@ final class SimClient {
     }
 
     void declarePaused(SimNode node, ChildKey key, boolean paused) {
-        node.signal(new CoordinatorInput.Update(++this.requests, List.of(Simulation.spec(key).paused(paused)),
-                List.of(), Duration.ofSeconds(10)));
+        update(node, List.of(Simulation.spec(key).paused(paused)));
+    }
+
+    void update(SimNode node, List<ChildSpec> specs) {
+        node.signal(new CoordinatorInput.Update(++this.requests, specs, List.of(), Duration.ofSeconds(10)));
+
     }
 
     private record Pause(long startId, boolean paused) {

@@ -54,6 +54,8 @@ final class SimSettings {
 
     private RedundancyStrategy redundancy = new Singularity();
 
+    private int maxReplicas = 1;
+
     private RestartPolicy restart = new RestartPolicy(RestartPolicy.Mode.PERMANENT, 100, Duration.ofSeconds(4),
             RestartPolicy.Backoff.DEFAULT);
 
@@ -260,6 +262,15 @@ final class SimSettings {
 
     void useRedundancy(RedundancyStrategy strategy) {
         this.redundancy = strategy;
+    }
+
+    /** Let children have their own number of replicas, up to the given one. */
+    void allowReplicas(int max) {
+        this.maxReplicas = max;
+    }
+
+    int maxReplicas() {
+        return this.maxReplicas;
     }
 
     boolean hasOneActive() {

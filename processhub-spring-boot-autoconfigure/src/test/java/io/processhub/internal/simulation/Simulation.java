@@ -389,7 +389,7 @@ final class Simulation {
      * joined.
      */
     int maxClaims() {
-        return this.setup.redundancy().copies(this.named);
+        return Math.max(this.setup.maxReplicas(), this.setup.redundancy().copies(this.named));
     }
 
 }

@@ -255,11 +255,13 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
      * @param restart Restart mode of the child. Defaults to processhub.restart.mode.
      * @param shutdown Time that the child has to end after it is interrupted, before it
      * is reported as stuck.
+     * @param replicas Number of replicas of the child. Defaults to the number that the
+     * redundancy strategy specifies.
      */
     public record Child(@Nullable String id, @Nullable String type, @DefaultValue Map<String, String> labels,
             @DefaultValue List<String> members, @DefaultValue List<String> tags,
             @DefaultValue Map<String, String> metadata, RestartPolicy.@Nullable Mode restart,
-            @DefaultValue("5s") Duration shutdown) {
+            @DefaultValue("5s") Duration shutdown, @Nullable Integer replicas) {
     }
 
     /** Sets of defaults. */

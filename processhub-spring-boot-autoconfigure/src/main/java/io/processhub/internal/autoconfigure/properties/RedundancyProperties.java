@@ -34,7 +34,7 @@ public record RedundancyProperties(@DefaultValue(RedundancyProperties.SINGULARIT
      * @param signal When to call the onRole method of a child that implements RoleAware.
      * Each replica of a child has a role, either active or passive (standby). If this
      * property selects that role, onRole is called when the replica starts in the role or
-     * changes to it.
+     * changes to it. Also applies under the singularity strategy.
      */
     public record ReplicationOptions(@DefaultValue("2") String factor,
             @DefaultValue("active-active") Replication.Model model, @DefaultValue("none") Replication.Signal signal) {
@@ -42,7 +42,9 @@ public record RedundancyProperties(@DefaultValue(RedundancyProperties.SINGULARIT
 
     public @Nullable RedundancyStrategy builtIn() {
         return switch (this.strategy) {
-            case SINGULARITY -> new Singularity();
+            case SINGULARITY ->
+                (this.replication.signal == Replication.Signal.NONE) ? new Singularity() : new Replication(
+                        new Replication.Factor(1), Replication.Model.ACTIVE_PASSIVE, this.replication.signal);
             case REPLICATION -> new Replication(Replication.Factor.of(this.replication.factor), this.replication.model,
                     this.replication.signal);
             default -> null;

@@ -93,7 +93,9 @@ public final class StaticChildren {
         catch (ChildTypes.InvalidArgsException ex) {
             throw PropertyValidation.invalid(prefix + ".args", ex);
         }
-        return spec.metadata(ChildSource.METADATA, ChildSources.CONFIGURATION);
+        ChildSpec declared = spec.metadata(ChildSource.METADATA, ChildSources.CONFIGURATION);
+        Integer replicas = child.replicas();
+        return (replicas != null) ? PropertyValidation.under(prefix, () -> declared.replicas(replicas)) : declared;
     }
 
     private static ChildKey key(String prefix, @Nullable String id) {

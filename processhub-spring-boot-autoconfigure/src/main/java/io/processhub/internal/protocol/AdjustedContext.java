@@ -1,0 +1,35 @@
+package io.processhub.internal.protocol;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.DistributionContext;
+import io.processhub.Member;
+import io.processhub.MemberId;
+
+/**
+ * A {@link DistributionContext} with other members, another number of replicas or fewer
+ * children than its delegate.
+ */
+record AdjustedContext(DistributionContext context, List<Member> members, int copies,
+        Predicate<ChildSpec> included) implements DistributionContext {
+
+    @Override
+    public List<MemberId> holders(ChildKey key) {
+        return this.context.holders(key);
+    }
+
+    @Override
+    public Collection<ChildSpec> children() {
+        return this.context.children().stream().filter(this.included).toList();
+    }
+
+    @Override
+    public double load(MemberId member) {
+        return this.context.load(member);
+    }
+
+}

@@ -1,0 +1,55 @@
+package io.processhub.internal.protocol;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.ToIntBiFunction;
+import java.util.stream.Collectors;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.DistributionContext;
+import io.processhub.DistributionStrategy;
+import io.processhub.Member;
+
+/**
+ * Calls a distribution strategy once for each number of replicas, because a strategy
+ * expects all children of a call to have the same number.
+ *
+ * @param strategy the delegate
+ * @param copies returns a child's number, given the hub's
+ */
+record ReplicaCountDistribution(DistributionStrategy strategy,
+        ToIntBiFunction<ChildSpec, Integer> copies) implements DelegatingDistribution {
+
+    @Override
+    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
+        return this.strategy.owners(specs, members, copies);
+    }
+
+    @Override
+    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
+        return perNumber(specs, context, this.strategy::owners);
+    }
+
+    @Override
+    public Map<ChildKey, String> refusals(Collection<ChildSpec> specs, DistributionContext context) {
+        return perNumber(specs, context, this.strategy::refusals);
+    }
+
+    private <T> Map<ChildKey, T> perNumber(Collection<ChildSpec> specs, DistributionContext context,
+            BiFunction<Collection<ChildSpec>, DistributionContext, Map<ChildKey, T>> call) {
+        Function<ChildSpec, Integer> numberOf = (spec) -> this.copies.applyAsInt(spec, context.copies());
+        Map<ChildKey, T> results = LinkedHashMap.newLinkedHashMap(specs.size());
+        specs.stream().collect(Collectors.groupingBy(numberOf)).forEach((number, group) -> {
+            var adjusted = new AdjustedContext(context, context.members(), number,
+                    (spec) -> number.equals(numberOf.apply(spec)));
+            results.putAll(call.apply(group, adjusted));
+        });
+        return results;
+    }
+
+}
