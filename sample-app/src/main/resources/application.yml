@@ -42,9 +42,7 @@ processhub:
     pubsub:
       sync-interval: 15s            # how often members compare their views of the registry
   restart:
-    mode: permanent                 # a monitor that fails is restarted ...
-    max-restarts: 15                # ... unless it fails more often than this
-    within: 10m                     # ... within this period, in which case it is parked
+    mode: permanent                 # a monitor that fails is restarted, however often it fails
     backoff:
       initial: 100ms
       multiplier: 2

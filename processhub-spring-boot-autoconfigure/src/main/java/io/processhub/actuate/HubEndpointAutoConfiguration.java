@@ -1,5 +1,7 @@
 package io.processhub.actuate;
 
+import java.util.Comparator;
+
 import io.processhub.internal.actuate.AuditTrail;
 import io.processhub.internal.actuate.Dashboard;
 import io.processhub.internal.actuate.DashboardHints;
@@ -120,8 +122,12 @@ public final class HubEndpointAutoConfiguration {
             ObjectProvider<Dashboard.Headers> headers, Environment environment) {
         Access permitted = access.getIfAvailable(() -> new PropertiesEndpointAccessResolver(environment))
             .accessFor(ENDPOINT, Access.READ_ONLY);
-        return new Dashboard(hubs.orderedStream().map((hub) -> hub.configSummary().hubId()).toList(),
-                permitted == Access.UNRESTRICTED, headers.getIfAvailable(() -> Dashboard.Headers.NONE));
+        // The page opens on the first hub.
+        HubParts primary = hubs.getIfUnique();
+        return new Dashboard(hubs.orderedStream()
+            .sorted(Comparator.comparing((hub) -> !hub.equals(primary)))
+            .map((hub) -> hub.configSummary().hubId())
+            .toList(), permitted == Access.UNRESTRICTED, headers.getIfAvailable(() -> Dashboard.Headers.NONE));
     }
 
     @Bean

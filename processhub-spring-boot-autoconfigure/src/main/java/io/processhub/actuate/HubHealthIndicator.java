@@ -27,8 +27,8 @@ import org.springframework.context.Lifecycle;
  * <ul>
  * <li>{@code UP} while this member may run children.</li>
  * <li>{@code OUT_OF_SERVICE} while this member has no quorum, too many of its children
- * are failing, its TLS settings keep it out of the cluster, or the hub is not
- * running.</li>
+ * are failing and have never worked on it, its TLS settings keep it out of the cluster,
+ * or the hub is not running.</li>
  * <li>{@code DOWN} if the hub has lost its cluster while the application is still
  * running. The application must then be restarted.</li>
  * </ul>
@@ -201,7 +201,7 @@ public final class HubHealthIndicator implements HealthIndicator {
                         "this member's children are suspended, because it has neither the votes of all members nor"
                                 + " a recent commit in the database. Check that it reaches the primary server, and that commits complete in time.");
         }
-        else if (unhealthy.isFailing(this.failingShare)) {
+        else if (this.hub instanceof LocalHub local && unhealthy.isFailing(this.failingShare, local.runJournal())) {
             health = Health.outOfService().withDetail(REASON, unhealthy.failing());
         }
         if (quorum.required() == 0) {

@@ -294,8 +294,8 @@ public final class ProcessHubEndpoint {
      * @param context the security context, which identifies the operator
      * @param hub the ID of the hub
      * @param operation one of {@code start}, {@code stop}, {@code pause}, {@code resume},
-     * {@code restart}, {@code move}, {@code cordon}, {@code uncordon}, {@code weight},
-     * {@code drain}, {@code
+     * {@code restart}, {@code restart-parked}, {@code move}, {@code cordon},
+     * {@code uncordon}, {@code weight}, {@code drain}, {@code
      * pause-moves}, {@code resume-moves}, {@code rebalance}, {@code trigger},
      * {@code retry-message}, {@code discard-message}, {@code retry-dead-letters},
      * {@code discard-dead-letters}, {@code discard-messages}, {@code pause-messages},
@@ -312,11 +312,12 @@ public final class ProcessHubEndpoint {
      * @param force {@code true} to allow a size greater than the number of visible
      * members ({@code reset-cluster-size})
      * @param type the child type ({@code replace-state}, {@code delete-entity},
-     * {@code start}, {@code pause}, {@code resume}, and the actions that take a
-     * {@code group})
+     * {@code start}, {@code pause}, {@code resume}, {@code restart-parked}, and the
+     * actions that take a {@code group})
      * @param args the child's arguments as JSON ({@code start})
      * @param tags the child's tags, separated by commas ({@code start})
-     * @param tag the tag of the affected children ({@code pause}, {@code resume})
+     * @param tag the tag of the affected children ({@code pause}, {@code resume},
+     * {@code restart-parked})
      * @param slot the slot of a pending named message ({@code discard-message})
      * @param revision the revision of the state to replace ({@code replace-state})
      * @param json the new state ({@code replace-state})

@@ -85,6 +85,13 @@ export const restart = (context, id, disabled) => confirmed(context, "Restart", 
   "The child is stopped if it is running, and started again. Work that it has not saved is lost.",
   "restart", { id }, `Requested a restart of ${id}.`, { disabled });
 
+export function restartParked(context, { type, tag }) {
+  const scope = [type && `the type ${type}`, tag && `the tag ${tag}`].filter(Boolean).join(" and ");
+  return confirmed(context, "Restart parked", scope ? `children with ${scope}` : "children",
+    "This applies to all members, and ignores any search. Quarantined children stay down.", "restart-parked",
+    { type: type || undefined, tag: tag || undefined }, (result) => `Requested a restart of ${children(result.count)}.`);
+}
+
 export const stop = (context, id) => confirmed(context, "Stop", id,
   isEntity(id) ? "The entity's active instance is stopped. The next call activates the entity again."
     : "The child is removed from the hub and its stored state is deleted. This cannot be undone. To keep the state, pause the child instead.",

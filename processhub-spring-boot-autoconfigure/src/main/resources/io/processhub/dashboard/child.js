@@ -4,7 +4,7 @@ import { h } from "./dom.js";
 import { moveList } from "./moves.js";
 import { href } from "./route.js";
 import {
-  SHOW_VALUES, WITHHELD, button, card, childState, clock, code, count, empty, entityHref, errorNotice, facts, fullTime, heading, mainReplica,
+  SHOW_VALUES, WITHHELD, button, card, childState, clock, code, count, date, duration, empty, entityHref, errorNotice, facts, fullTime, heading, mainReplica,
   memberLabel, outcomePill, relativeTime, replicaState, statePill, table, tagLinks,
 } from "./widgets.js";
 
@@ -79,10 +79,21 @@ function endedPage({ summary, params }, { ended, moves }) {
   ];
 }
 
+const failuresCard = (summary, failures) => failures?.length > 0 && card("failures", "Recent failures", null, table([
+  ["Cause", ({ error }) => h("code", {}, error), "lead"],
+  ["Time", ({ at }) => [relativeTime(at), h("small", {}, fullTime(at))]],
+  ["Member", ({ member }) => memberLabel(summary, member)],
+], failures, ({ at, member }) => `${at} ${member}`));
+
+const timing = ({ runningSince, nextStart }) => (runningSince
+  ? h("small", { title: `Since ${fullTime(runningSince)}` }, `for ${duration(Math.max(0, Date.now() - date(runningSince)))}`)
+  : nextStart && h("small", {}, "Next start ", relativeTime(nextStart)));
+
 const replicas = (summary, child) => child.replicas?.length > 0 && table([
   ["Member", (replica) => memberLabel(summary, replica.member), "lead"],
   ["Role", (replica) => (replica.role === "ACTIVE" ? "Active" : "Standby")],
-  ["State", (replica) => [statePill(replicaState(summary, replica)), replica !== mainReplica(child) && replica.error && h("code", { class: "error" }, replica.error)]],
+  ["State", (replica) => [statePill(replicaState(summary, replica)), timing(replica),
+    replica !== mainReplica(child) && replica.error && h("code", { class: "error" }, replica.error)]],
   ["Epoch", (replica) => String(replica.epoch)],
   ["Restarts", (replica) => String(replica.restarts ?? 0)],
 ], child.replicas, (replica) => replica.member);
@@ -102,6 +113,7 @@ function livePage(context, { child, moves, state, progress }) {
     h("div", { key: "columns", class: "columns even" },
       h("div", { class: "stack" },
         card("placement", "Placement", null, h("p", { id: "why" }, child.why), replicas(summary, child)),
+        failuresCard(summary, child.failures),
         child.blocked?.length > 0 && card("blocked", "Blocked code", null, child.blocked.map((blocked) =>
           [h("p", {}, `${blocked.operation} has not returned for ${blocked.seconds} s.`), code(blocked.stack, "Stack trace")])),
         card("details", "Details", null, facts([

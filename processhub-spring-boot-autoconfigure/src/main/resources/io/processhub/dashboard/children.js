@@ -1,9 +1,9 @@
-import { pauseOrResume, pauseOrResumeAll } from "./actions.js";
+import { pauseOrResume, pauseOrResumeAll, restartParked } from "./actions.js";
 import { read } from "./api.js";
 import { h } from "./dom.js";
 import { PAGE_SIZE, filterForm, pager } from "./lists.js";
 import { href } from "./route.js";
-import { STATES, childLink, childState, children as countChildren, empty, heading, mainReplica, memberLabel, statePill, table, tagLinks } from "./widgets.js";
+import { STATES, childLink, childState, children as countChildren, empty, heading, mainReplica, memberLabel, relativeTime, statePill, table, tagLinks } from "./widgets.js";
 
 /** The searchable list of children. */
 
@@ -17,11 +17,13 @@ const filters = (context) => filterForm(context, (input, select) => [
   select("member", "Member", [ALL, ...context.summary.members.map((member) => [member.id, member.name])]),
 ]);
 
+const errorLine = (error) => error && h("code", { class: "error", title: error }, error);
+
 function rows(context, found) {
   const { summary } = context;
   return table([
-    ["ID", (child) => [childLink(child.id), mainReplica(child)?.error && h("code", { class: "error", title: mainReplica(child).error }, mainReplica(child).error)], "lead wide"],
-    ["State", (child) => statePill(childState(summary, child))],
+    ["ID", (child) => [childLink(child.id), errorLine(mainReplica(child)?.error ?? child.recentFailure?.error)], "lead wide"],
+    ["State", (child) => [statePill(childState(summary, child)), child.recentFailure && h("small", { class: "failed" }, "Failed ", relativeTime(child.recentFailure.at))]],
     ["Type", (child) => h("span", { class: "clip", title: child.type }, child.type)],
     ["Member", (child) => mainReplica(child) && [memberLabel(summary, mainReplica(child).member), child.replicas.length > 1 && ` +${child.replicas.length - 1}`]],
     ["Tags", (child) => tagLinks(child.tags)],
@@ -42,7 +44,8 @@ export const children = {
     const field = ["tag", "type"].find((name) => context.params[name]);
     return [
       h("div", { class: "title" }, heading("Children"),
-        field && h("div", { class: "buttons" }, pauseOrResumeAll(context, field, context.params[field]))),
+        h("div", { class: "buttons" }, context.summary.states.FAILED > 0 && restartParked(context, context.params),
+          field && pauseOrResumeAll(context, field, context.params[field]))),
       h("section", { id: "children", class: "card", "aria-label": "Children" },
         filters(context),
         page && (page.children?.length > 0 ? rows(context, page.children) : nothingFound(context)),

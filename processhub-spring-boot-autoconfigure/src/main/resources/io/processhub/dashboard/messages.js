@@ -40,7 +40,7 @@ export const messageRows = (context, found) => table([
     group && h("small", {}, `Group ${group}`), priority !== "NORMAL" && h("small", {}, `Priority ${priority.toLowerCase()}`),
     error === "******" && errorSummary && h("code", {}, errorSummary),
     error && h("code", { class: "error" }, errorText(error))], "lead wide"],
-  ["Status", status, "lead"],
+  ["Status", status, "lead status"],
   ["Arguments", args, "lead"],
   ["Due", ({ dueAt }) => relativeTime(dueAt)],
   ["Failed attempts", ({ attempts }) => attempts],

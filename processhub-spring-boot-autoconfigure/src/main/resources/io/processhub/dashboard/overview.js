@@ -1,4 +1,4 @@
-import { cordonOrUncordon, drain, preview, resumeMoves } from "./actions.js";
+import { cordonOrUncordon, drain, preview, restartParked, resumeMoves } from "./actions.js";
 import { h } from "./dom.js";
 import { moveList } from "./moves.js";
 import { legend, ring } from "./ring.js";
@@ -39,7 +39,7 @@ function issues(context) {
       issue(tone, state, `${children(states[state])} ${states[state] === 1 ? "is" : "are"} ${adjective}`,
         [examples[state].every(({ error }) => !error) && line(explanation),
           examples[state].map(({ id, error }) => h("p", { key: id, class: "example" }, childLink(id), error && h("code", { title: error }, error)))],
-        showAll(`${adjective} children`, { state }))),
+        h("div", { class: "buttons" }, state === "FAILED" && restartParked(context, {}), showAll(`${adjective} children`, { state })))),
     messages?.dead > 0 && issue("bad", "dead", countMessages(messages.dead, "dead letter"),
       line("Dead letters are kept until you retry or discard them."), showAll("dead letters", {}, "messages")),
     messages?.late && issue("warn", "late", "Messages are late",
@@ -78,7 +78,10 @@ function memberTable(context) {
   ], summary.members, (member) => member.id);
 }
 
-function quorumPill({ held, visible, required }) {
+function quorumPill({ quorum: { held, visible, required }, arbitrated }) {
+  if (arbitrated && held) {
+    return pill("Quorum: one member and the database suffice", "good", "The database evicts a lost member, and the others continue");
+  }
   return required === 0 ? pill("No quorum required", "plain")
     : pill(`${held ? "Quorum" : "No quorum"}: ${visible} visible, ${required} required`, held ? "good" : "bad");
 }
@@ -95,7 +98,7 @@ export const overview = {
     const connected = summary.members.filter((member) => member.status !== "UNREACHABLE").length;
     return [
       h("div", { class: "title" }, heading("Overview"),
-        h("span", { id: "totals", class: "quiet" }, `${children(summary.children)} on ${count(connected, "member")}`), quorumPill(summary.quorum)),
+        h("span", { id: "totals", class: "quiet" }, `${children(summary.children)} on ${count(connected, "member")}`), quorumPill(summary)),
       attention(context),
       tiles(summary),
       h("div", { class: "columns" },

@@ -68,14 +68,16 @@ export function relativeTime(value) {
 
 export const fullTime = (value) => date(value).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "medium" });
 
-/** Members get a letter and a color in the order in which the page first sees them. */
+const address = (id) => id.replace(/#[^#]*$/, "");
+
+/** Members get a letter and a color in the order in which the page first sees them. The key is the address, because the ID differs between hubs. */
 const numbers = new Map();
 
 export function memberNumber(id) {
-  if (!numbers.has(id)) {
-    numbers.set(id, numbers.size);
+  if (!numbers.has(address(id))) {
+    numbers.set(address(id), numbers.size);
   }
-  return numbers.get(id);
+  return numbers.get(address(id));
 }
 
 export function letter(id) {
@@ -87,7 +89,7 @@ export const color = (id) => `m${memberNumber(id) % COLORS}`;
 
 export const findMember = (summary, id) => summary.members.find((member) => member.id === id);
 
-export const memberName = (summary, id) => findMember(summary, id)?.name ?? id.replace(/#[^#]*$/, "");
+export const memberName = (summary, id) => findMember(summary, id)?.name ?? address(id);
 
 export const memberLabel = (summary, id) => h("span", { class: "member", title: id },
   h("span", { class: `badge ${color(id)}`, "aria-hidden": true }, letter(id)), h("span", {}, memberName(summary, id)));

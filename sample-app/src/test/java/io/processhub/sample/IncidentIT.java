@@ -58,7 +58,7 @@ class IncidentIT {
     void logsShowWhatHappenedWhenAndToWhichChildren() throws Exception {
         try (Net net = Net.createOrSkip(FaultCluster.SIZE);
                 FaultCluster cluster = new FaultCluster(net, "majority-quorum", "--processhub.restart.max-restarts=2",
-                        "--spring.main.sources=" + OrderImport.class.getName())) {
+                        "--processhub.restart.within=10m", "--spring.main.sources=" + OrderImport.class.getName())) {
             cluster.start();
             Trial trial = new Trial(cluster);
             kill(trial);

@@ -105,10 +105,10 @@ final class PlainMember {
             case Effect.ScanMap _ -> enqueue(new CoordinatorInput.Scanned(List.of(), List.of(), List.of()));
             case Effect.ContinueWork _ -> enqueue(new CoordinatorInput.Tick());
             case Effect.Renewed _, Effect.Limit _, Effect.CompleteStart _, Effect.CompleteStop _, Effect.CompleteMove _,
-                    Effect.CompleteUpdate _, Effect.LogFailure _, Effect.LogInfo _, Effect.LogWarning _,
-                    Effect.RemoveNode _, Effect.PublishEvent _, Effect.Drained _, Effect.DiscardPrepared _,
-                    Effect.ChangeClaim _, Effect.OfferState _, Effect.CallArbiter _, Effect.ReadArbiter _,
-                    Effect.ForgetNode _, Effect.ResumeWork _, Effect.SetMergePreference _ ->
+                    Effect.CompleteUpdate _, Effect.LogFailure _, Effect.LogInfo _, Effect.RecordExit _,
+                    Effect.LogWarning _, Effect.RemoveNode _, Effect.PublishEvent _, Effect.Drained _,
+                    Effect.DiscardPrepared _, Effect.ChangeClaim _, Effect.OfferState _, Effect.CallArbiter _,
+                    Effect.ReadArbiter _, Effect.ForgetNode _, Effect.ResumeWork _, Effect.SetMergePreference _ ->
                 {
                 }
         }

@@ -66,6 +66,9 @@ class DashboardRepairTest {
             page.activate("Show all dead letters");
             page.awaitCount("#messages tbody tr", 2);
             assertThat(page.text("#messages td pre")).contains(HTML, String.valueOf(LARGE));
+            assertThat(page
+                .evaluate("getComputedStyle(document.querySelector('#messages [data-label=Status]')).overflowWrap")
+                .asString()).isEqualTo("normal");
             inspect(page, "messages");
             confirm(page, "Discard message " + discarded);
             page.awaitCount("#messages tbody tr", 1);
@@ -190,7 +193,7 @@ class DashboardRepairTest {
         page.activate("confirm");
     }
 
-    private static void inspect(BrowserPage page, String name) throws IOException {
+    static void inspect(BrowserPage page, String name) throws IOException {
         assertThat(page.count("main img, dialog img, #toast img")).as(name).isZero();
         page.screenshots(name);
         page.resize(400, 700);

@@ -10,6 +10,7 @@ import io.processhub.ChildSpec;
 import io.processhub.MemberId;
 import io.processhub.RestartPolicy;
 import io.processhub.internal.protocol.BlockedCode;
+import io.processhub.internal.protocol.ChildHistory;
 import io.processhub.internal.protocol.EntityKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +27,12 @@ import org.jspecify.annotations.Nullable;
  * @param owners the members on which the child should run, in order of preference
  * @param why an explanation of the child's placement
  * @param blocked the child's calls and callbacks that have not returned in time
+ * @param failures the latest failures on the current members, newest first
  */
 public record ChildDetails(String id, String type, String state, @Nullable Object args, Collection<String> tags,
         Map<String, Object> metadata, @Nullable Restart restart, String shutdown, long epoch,
-        List<ChildPage.Replica> replicas, List<String> owners, String why, List<BlockedCode> blocked) {
+        List<ChildPage.Replica> replicas, List<String> owners, String why, List<BlockedCode> blocked,
+        List<ChildHistories.Failure> failures) {
 
     private static final int MAX_STACKS = 10;
 
@@ -51,17 +54,18 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
         ChildSpec spec = EntityKeys.spec(key);
         return new ChildDetails(key.value(), spec.type(), "PASSIVATED", null, List.of(), Map.of(),
                 restart(spec.restart()), spec.shutdown().toString(), 0, List.of(), List.of(),
-                "The entity is passivated. The next call, message or alarm activates it.", List.of());
+                "The entity is passivated. The next call, message or alarm activates it.", List.of(), List.of());
     }
 
     private static ChildDetails of(OperatedHub hub, ChildRecord row, SanitizedValues values) {
         PlacementReport whereabouts = new PlacementReport(hub);
         List<MemberId> owners = whereabouts.owners(row);
         ChildSpec spec = row.spec();
+        ChildHistories histories = new ChildHistories(hub, List.of(row), ChildHistory.MAX_FAILURES);
         return new ChildDetails(row.key().value(), spec.type(), ChildPage.stateOf(row), values.args(spec.args()),
                 spec.tags(), values.metadata(spec.metadata()), restart(spec.restart()), spec.shutdown().toString(),
-                row.epoch(), ChildPage.Replica.of(row), owners.stream().map(MemberId::value).toList(),
-                whereabouts.why(row, owners), blocked(hub, row.key()));
+                row.epoch(), histories.replicas(row), owners.stream().map(MemberId::value).toList(),
+                whereabouts.why(row, owners), blocked(hub, row.key()), histories.failures(row));
     }
 
     private static List<BlockedCode> blocked(OperatedHub hub, ChildKey key) {

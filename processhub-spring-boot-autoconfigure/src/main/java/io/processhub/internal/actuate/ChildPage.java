@@ -1,5 +1,6 @@
 package io.processhub.internal.actuate;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -32,10 +33,12 @@ public record ChildPage(List<Row> children, @Nullable String next) {
      *
      * @param state see {@link ChildPage#stateOf}
      */
-    public record Row(String id, String type, Collection<String> tags, String state, List<Replica> replicas) {
+    public record Row(String id, String type, Collection<String> tags, String state, List<Replica> replicas,
+            ChildHistories.@Nullable Failure recentFailure) {
 
-        static Row of(ChildRecord row) {
-            return new Row(row.key().value(), row.spec().type(), row.spec().tags(), stateOf(row), Replica.of(row));
+        static Row of(ChildRecord row, ChildHistories histories) {
+            return new Row(row.key().value(), row.spec().type(), row.spec().tags(), stateOf(row),
+                    histories.replicas(row), histories.recentFailure(row));
         }
 
     }
@@ -45,17 +48,8 @@ public record ChildPage(List<Row> children, @Nullable String next) {
      *
      * @param restarts the number of restarts under the current epoch
      */
-    public record Replica(String member, Role role, Claim.State state, long epoch, int restarts,
-            @Nullable String error) {
-
-        static List<Replica> of(ChildRecord row) {
-            return row.claims()
-                .stream()
-                .map((claim) -> new Replica(claim.member().value(), claim.role(), claim.state(), claim.epoch(),
-                        claim.incarnation() - 1, claim.error()))
-                .toList();
-        }
-
+    public record Replica(String member, Role role, Claim.State state, long epoch, int restarts, @Nullable String error,
+            @Nullable Instant runningSince, @Nullable Instant nextStart) {
     }
 
     /**
@@ -76,7 +70,9 @@ public record ChildPage(List<Row> children, @Nullable String next) {
         if (found.isEmpty() && query.member() != null && isUnknown(query.member(), hub)) {
             throw Query.unknownMember("member", query.member(), hub.hub().members());
         }
-        List<Row> rows = found.stream().limit(limit).map(Row::of).toList();
+        List<ChildRecord> shown = found.stream().limit(limit).toList();
+        ChildHistories histories = new ChildHistories(hub, shown, 1);
+        List<Row> rows = shown.stream().map((row) -> Row.of(row, histories)).toList();
         return new ChildPage(rows, (found.size() > limit) ? rows.getLast().id() : null);
     }
 

@@ -35,19 +35,21 @@ import org.springframework.util.StringUtils;
  * @param members the new cluster size
  * @param weight the member's new weight
  * @param force whether the cluster size may exceed the number of visible members
- * @param type the type of the child to start, or of the children to pause or resume
+ * @param type the type of the child to start, or of the children to pause, resume or
+ * restart
  * @param args the child's arguments as JSON
  * @param tags the child's tags, separated by commas
- * @param tag the tag of the children to pause or resume
+ * @param tag the tag of the children to pause, resume or restart
  */
 public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String member, @Nullable String members,
         @Nullable String weight, @Nullable String force, @Nullable String type, @Nullable String args,
         @Nullable String tags, @Nullable String tag) {
 
-    private static final List<String> KNOWN = List.of("start", "stop", "pause", "resume", "restart", "move", "cordon",
-            "uncordon", "weight", "drain", "pause-moves", "resume-moves", "rebalance", "reset-cluster-size", "trigger",
-            "retry-message", "discard-message", "retry-dead-letters", "discard-dead-letters", "discard-messages",
-            "pause-messages", "resume-messages", "replace-state", "delete-entity", "erase");
+    private static final List<String> KNOWN = List.of("start", "stop", "pause", "resume", "restart", "restart-parked",
+            "move", "cordon", "uncordon", "weight", "drain", "pause-moves", "resume-moves", "rebalance",
+            "reset-cluster-size", "trigger", "retry-message", "discard-message", "retry-dead-letters",
+            "discard-dead-letters", "discard-messages", "pause-messages", "resume-messages", "replace-state",
+            "delete-entity", "erase");
 
     public Object act(String operation) {
         return switch (operation) {
@@ -56,6 +58,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             case "pause" -> setPaused(true);
             case "resume" -> setPaused(false);
             case "restart" -> restart();
+            case "restart-parked" -> Map.of("count", this.hub.hub().restartParked(this::isSelected).size());
             case "move" -> move();
             case "cordon" -> cordon(true);
             case "uncordon" -> cordon(false);
@@ -185,7 +188,12 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
                     "child '" + key + "': cannot be restarted because no member holds it; it is waiting to start");
         }
         this.hub.operations().restart(key.value());
-        return Map.of("id", key.value(), "asked", ChildPage.Replica.of(row).getFirst().member());
+        return Map.of("id", key.value(), "asked", row.claims().getFirst().member().value());
+    }
+
+    private boolean isSelected(ChildSpec spec) {
+        return (this.type == null || this.type.equals(spec.type()))
+                && (this.tag == null || spec.tags().contains(this.tag));
     }
 
     private Object trigger() {

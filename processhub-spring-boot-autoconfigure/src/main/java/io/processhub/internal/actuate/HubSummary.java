@@ -35,12 +35,14 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * stalled children of all members
  * @param entityTypes the entity types of this member
  * @param messages the backlog, or {@code null} if the hub has no database for messages
+ * @param arbitrated whether a database decides which members continue
  */
 public record HubSummary(String id, boolean alive, String localMember, Quorum quorum, Map<String, String> strategies,
         String expectedFailover, boolean movesPaused, int children, Map<String, Integer> states,
         Map<String, List<ChildCensus.Example>> examples, List<MemberRow> members, Collection<String> types,
         List<ChildCensus.Dot> dots, List<MoveBatch> moves, List<Warning> warnings, List<String> entityTypes,
-        @Nullable MessageBacklog messages, List<MessageLimits.Status> messageLimits) implements OperationResponseBody {
+        @Nullable MessageBacklog messages, List<MessageLimits.Status> messageLimits,
+        boolean arbitrated) implements OperationResponseBody {
 
     private static final int MAX_BLOCKED = 3;
 
@@ -86,7 +88,7 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
                 MoveBatch.of(moves.list((_) -> true, RecentMoves.MAX_MOVES)), warnings, operated.entityTypes(),
                 (hub.messages().database() != null)
                         ? MessageBacklog.of(hub.vitals().messages(), hub.messages().stalls()) : null,
-                hub.messages().limits().status());
+                hub.messages().limits().status(), hub.vitals().arbitrated());
     }
 
     private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls) {

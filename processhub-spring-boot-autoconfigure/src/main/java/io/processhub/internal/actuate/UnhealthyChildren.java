@@ -3,15 +3,18 @@ package io.processhub.internal.actuate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.MemberId;
+import io.processhub.internal.child.RunJournal;
 import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.internal.restart.RecoveryMark;
@@ -43,7 +46,7 @@ public final class UnhealthyChildren {
 
     private int all;
 
-    private int failing;
+    private final Map<String, Integer> failingByType = new HashMap<>();
 
     private UnhealthyChildren(Map<ChildKey, String> computing) {
         this.computing = computing;
@@ -86,7 +89,7 @@ public final class UnhealthyChildren {
                 this.quarantined.add(name);
             }
             else {
-                this.failing++;
+                this.failingByType.merge(row.spec().type(), 1, Integer::sum);
             }
         }
         else if (claim.error() != null) {
@@ -97,21 +100,34 @@ public final class UnhealthyChildren {
             // A child that has been running for some seconds may well have recovered, so
             // it must not keep the member out of service for minutes.
             boolean recovering = RecoveryMark.isOn(claim.error());
-            this.failing += (claim.incarnation() >= REPEATED_FAILURE_THRESHOLD && !recovering) ? 1 : 0;
+            if (claim.incarnation() >= REPEATED_FAILURE_THRESHOLD && !recovering) {
+                this.failingByType.merge(row.spec().type(), 1, Integer::sum);
+            }
         }
     }
 
     /**
      * Return whether at least the given fraction of the children is parked or failing
-     * repeatedly. A fraction of 0 disables the check.
+     * repeatedly. A fraction of 0 disables the check. Types that have already worked on
+     * this member do not count: their failures probably have an external cause, which
+     * would take all members out of service at once.
      */
-    public boolean isFailing(double share) {
-        return share > 0 && this.failing > 0 && this.failing >= share * this.all;
+    public boolean isFailing(double share, RunJournal journal) {
+        int failing = countFailing((type) -> journal.mayBeBroken(type, (1 - share) * this.all));
+        return share > 0 && failing > 0 && failing >= share * this.all;
+    }
+
+    private int countFailing(Predicate<String> types) {
+        return this.failingByType.entrySet()
+            .stream()
+            .mapToInt((type) -> types.test(type.getKey()) ? type.getValue() : 0)
+            .sum();
     }
 
     /** Return the health reason that states how many children are failing. */
     public String failing() {
-        return this.failing + " of " + this.all + " children on this member are parked or failing repeatedly";
+        return countFailing((_) -> true) + " of " + this.all
+                + " children on this member are parked or failing repeatedly";
     }
 
     /** Return the health details, which are empty if all children are healthy. */

@@ -27,6 +27,7 @@ import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.RunningWork;
 import io.processhub.internal.monitor.CarrierStarvationDetector;
 import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.protocol.ChildHistory;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Scheduler;
@@ -68,6 +69,8 @@ public final class ChildThreads {
     private final Set<ChildKey> stuck = ConcurrentHashMap.newKeySet();
 
     private final Scheduler scheduler;
+
+    private final RunJournal journal = new RunJournal();
 
     private final CarrierStarvationDetector carrierStarvation = new CarrierStarvationDetector(this::forEachThread);
 
@@ -162,6 +165,10 @@ public final class ChildThreads {
 
     /** Pass a signal to the coordinator. Usually called on the child's own thread. */
     private void onSignal(CoordinatorInput signal) {
+        if (signal instanceof CoordinatorInput.ChildExited exited) {
+            Optional.ofNullable(this.running.get(exited.key()))
+                .ifPresent((ended) -> this.journal.ended(ended.type(), ended.timeActive(), exited.reason()));
+        }
         removeIfExited(signal, this.running);
         this.host.signal(signal);
     }
@@ -305,6 +312,18 @@ public final class ChildThreads {
         Incarnation incarnation = find(key);
         return (incarnation == null || incarnation.context().role() == Role.PASSIVE && !standingBy) ? null
                 : incarnation.mailbox();
+    }
+
+    public RunJournal journal() {
+        return this.journal;
+    }
+
+    /** Describe the runs of children on this member. May be called from any thread. */
+    public List<ChildHistory> histories(List<ChildKey> keys, int maxFailures) {
+        return keys.stream()
+            .map((key) -> this.journal.find(key,
+                    Optional.ofNullable(find(key)).map(Incarnation::runningSince).orElse(0L), maxFailures))
+            .toList();
     }
 
     public CarrierStarvationDetector carrierStarvation() {

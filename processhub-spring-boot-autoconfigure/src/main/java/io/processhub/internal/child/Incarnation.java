@@ -116,6 +116,12 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     private volatile boolean failedToActivate;
 
+    /** When the bean began to run, in milliseconds since 1970, or 0 until then. */
+    private volatile long runningSince;
+
+    /** When the running bean received its current role, in {@link Time#nanos()}. */
+    private volatile long roleSince;
+
     private volatile @Nullable CompletableFuture<Boolean> deletion;
 
     /** The bean, once it has received its state. */
@@ -327,6 +333,14 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return this.context.role() == Role.ACTIVE;
     }
 
+    long runningSince() {
+        return this.runningSince;
+    }
+
+    Duration timeActive() {
+        return (this.runningSince != 0 && hasActiveRole()) ? Time.since(this.roleSince) : Duration.ZERO;
+    }
+
     private void activate() {
         ChildTypes.Instance instance = this.initialized;
         if (instance != null && hasActiveRole()) {
@@ -341,6 +355,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     private void onClaimApplied(Claim claim) {
         if (this.context.changeClaim(claim)) {
+            this.roleSince = Time.nanos();
             this.roles.add(claim.role());
             activate();
         }
@@ -598,6 +613,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         if (instance.bean() instanceof AlarmListener) {
             this.host.timers().addAlarm(this);
         }
+        this.roleSince = Time.nanos();
+        this.runningSince = Time.now().toEpochMilli();
         this.initialized = instance;
         // Introspect the class now, because that is slow the first time. Reporting the
         // start may stop the child on its previous member, so this one must be ready by

@@ -15,11 +15,14 @@ import io.processhub.Claim;
 import io.processhub.ProcessHubEvent;
 import io.processhub.RestartPolicy;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.QuorumStatus;
 import io.processhub.internal.registry.Registry;
+import io.processhub.restart.ExitReason;
 import io.processhub.restart.RestartDecision;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts and restarts the children on this member. A child is restarted when its
@@ -167,6 +170,7 @@ final class Restarts {
         }
         this.member.work().soon(signal.key());
         RestartDecision decision = child.exited(signal.reason(), this.member.now());
+        recordExit(child, signal.reason(), decision);
         if (decision instanceof RestartDecision.Restart restart) {
             if (child.completedQuickly(signal.reason(), this.member.now()) && this.returning.add(child.spec().type())) {
                 this.member.warn("Child " + child.key()
@@ -178,6 +182,17 @@ final class Restarts {
         }
         else if (decision instanceof RestartDecision.Park park && !child.needsRelocation()) {
             this.member.publishEvent(new ProcessHubEvent.ChildParked(signal.key(), signal.epoch(), park.error()));
+        }
+    }
+
+    private void recordExit(LocalChild child, ExitReason reason, @Nullable RestartDecision decision) {
+        // The claim limits the length of the error.
+        String error = (reason instanceof ExitReason.Failed failed)
+                ? child.current().with(Claim.State.FAILED, 1, failed.error()).error() : null;
+        Duration delay = (decision instanceof RestartDecision.Restart restart) ? restart.delay() : null;
+        if (error != null || delay != null) {
+            this.member.outbox()
+                .add(new Effect.RecordExit(child.key(), child.spec().type(), child.startId(), error, delay));
         }
     }
 

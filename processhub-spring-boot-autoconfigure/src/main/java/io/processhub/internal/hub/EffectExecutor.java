@@ -213,6 +213,7 @@ final class EffectExecutor {
             case Effect.CompleteUpdate update -> this.requests.updates().complete(update.request(), update.result());
             case Effect.CompleteMove move ->
                 this.requests.moves().complete(move.request(), Optional.ofNullable(move.failure()));
+            case Effect.RecordExit exit -> this.threads.journal().record(exit);
             case Effect.LogInfo note -> log.info("Hub {}: {}", this.hubId, note.what());
             case Effect.RemoveNode remove -> this.cluster.remove(remove.node());
             case Effect.ForgetNode forget -> this.cluster.forget(forget.node());

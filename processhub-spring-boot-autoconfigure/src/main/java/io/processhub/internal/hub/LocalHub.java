@@ -30,6 +30,7 @@ import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.call.CallerContext;
+import io.processhub.internal.child.RunJournal;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.erasure.ErasureScope;
 import io.processhub.internal.event.HubListener;
@@ -39,11 +40,12 @@ import io.processhub.internal.mailbox.GuardedObserver;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
+import io.processhub.internal.protocol.ChildHistory;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityMessage;
-import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.protocol.ScheduleKeys;
@@ -513,6 +515,21 @@ public final class LocalHub implements Hub {
     /** Query the holder of an entity's range for its last move. This method blocks. */
     public Optional<EntityMessage.Arrival> findArrival(ChildKey key) {
         return this.run.hosting().entityRequests().findArrival(key);
+    }
+
+    /** Query the members for the runs of children. This method blocks. */
+    public Map<MemberId, List<ChildHistory>> histories(List<ChildKey> keys, int maxFailures) {
+        List<Member> queried = (isAlive() && !keys.isEmpty()) ? members() : List.of();
+        return this.run.hosting().entityRequests().directory().histories(queried, keys, maxFailures);
+    }
+
+    public RunJournal runJournal() {
+        return this.run.hosting().threads().journal();
+    }
+
+    /** Restart the parked replicas of some children, and return those children. */
+    public Set<ChildKey> restartParked(Predicate<ChildSpec> selected) {
+        return this.run.requests().restartParked(selected);
     }
 
     /** Return the blocked calls and stalled starts that the members have reported. */

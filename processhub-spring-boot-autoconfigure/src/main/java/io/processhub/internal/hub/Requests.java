@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -34,6 +35,7 @@ import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.ReservedMetadata;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.type.ChildTypes;
@@ -324,6 +326,21 @@ final class Requests {
                     + "' cannot be restarted because it does not exist or is not assigned to a member yet."));
         OperatorCommandRouter.logRequest(this.hubId, "restart child " + key + " on " + claim.member());
         this.loop.accept(new CoordinatorInput.Restart(key, claim.member(), claim.epoch()));
+    }
+
+    /** Quarantined children are skipped, because each of them could crash a member. */
+    Set<ChildKey> restartParked(Predicate<ChildSpec> selected) {
+        this.gate.requireChanges();
+        Set<ChildKey> restarted = new LinkedHashSet<>();
+        this.view.forEach((row) -> row.claims().forEach((claim) -> {
+            if (claim.state() == Claim.State.FAILED && !QuarantineMark.isQuarantined(claim) && !row.isRemoved()
+                    && !row.isPaused() && selected.test(row.spec())) {
+                restarted.add(row.key());
+                this.loop.accept(new CoordinatorInput.Restart(row.key(), claim.member(), claim.epoch()));
+            }
+        }));
+        OperatorCommandRouter.logRequest(this.hubId, "restart " + restarted.size() + " parked children");
+        return restarted;
     }
 
     void pauseMoves(boolean on) {

@@ -231,6 +231,16 @@ public sealed interface Effect {
     record LogFailure(String what, Throwable failure) implements Effect {
     }
 
+    /**
+     * Record for operators that a child has ended by itself.
+     *
+     * @param error the failure, or {@code null} if the child has returned
+     * @param restartDelay the time until its restart, or {@code null} if none is planned
+     */
+    record RecordExit(ChildKey key, String type, long startId, @Nullable String error,
+            @Nullable Duration restartDelay) implements Effect {
+    }
+
     /** Log a message at INFO level. */
     record LogInfo(String what) implements Effect {
     }

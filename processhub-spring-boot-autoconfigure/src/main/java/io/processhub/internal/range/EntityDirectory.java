@@ -29,6 +29,7 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.protocol.ChildHistory;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Message;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds, lists, stops and restarts the entities within ranges, by requests to the members
- * that run them. Thread-safe.
+ * that run them. Also collects the histories of children from the members. Thread-safe.
  */
 public final class EntityDirectory {
 
@@ -51,6 +52,9 @@ public final class EntityDirectory {
 
     /** For a request that changes an entity, and may wait for it to end. */
     public static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10).plus(ChildSpec.DEFAULT_SHUTDOWN);
+
+    /** Together with a lookup, this must fit into the timeout of the dashboard. */
+    private static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Executor THREADS = Threads.virtual("processhub-entities")::start;
 
@@ -91,7 +95,7 @@ public final class EntityDirectory {
     public CompletableFuture<List<ChildRecord>> manage(MemberId member, EntityMessage.Action action,
             List<ChildKey> keys, Duration timeout) {
         return request(member, () -> manage(action, keys),
-                (node, number) -> new EntityMessage.ManageEntities(node, number, action, keys), timeout);
+                (node, number) -> new EntityMessage.ManageEntities(node, number, action, keys, 0), timeout);
     }
 
     /**
@@ -159,11 +163,33 @@ public final class EntityDirectory {
         }
         return exchange(holder,
                 (node, number) -> new EntityMessage.ManageEntities(node, number, EntityMessage.Action.FIND,
-                        List.of(entity)),
+                        List.of(entity), 0),
                 LOOKUP_TIMEOUT)
             .thenApply((response) -> Optional.ofNullable(response.arrival()))
             .exceptionally((_) -> Optional.empty())
             .join();
+    }
+
+    /**
+     * Return what each member knows about the runs of children. This method blocks, and
+     * returns nothing for a member that does not respond.
+     */
+    public Map<MemberId, List<ChildHistory>> histories(List<Member> members, List<ChildKey> keys, int maxFailures) {
+        Map<MemberId, List<ChildHistory>> found = new ConcurrentHashMap<>();
+        found.put(this.rules.self(), this.threads.histories(keys, maxFailures));
+        CompletableFuture
+            .allOf(members.stream()
+                .map(Member::id)
+                .filter((member) -> !member.equals(this.rules.self()))
+                .map((member) -> exchange(member,
+                        (node, number) -> new EntityMessage.ManageEntities(node, number, EntityMessage.Action.FIND,
+                                keys, maxFailures),
+                        HISTORY_TIMEOUT)
+                    .thenAccept((response) -> found.put(member, response.histories())))
+                .toArray(CompletableFuture[]::new))
+            .handle((_, _) -> true)
+            .join();
+        return found;
     }
 
     private CompletableFuture<EntityMessage.EntityRecords> exchange(MemberId member,
@@ -198,10 +224,14 @@ public final class EntityDirectory {
             case EntityMessage.EntityChanges changes -> this.events.receive(changes);
             case EntityMessage.ListEntities request -> THREADS.execute(() -> this.cluster.send(request.replyTo(),
                     new EntityMessage.EntityRecords(request.request(), list(request.filter()))));
+            case EntityMessage.ManageEntities request when request.maxFailures() > 0 -> THREADS
+                .execute(() -> this.cluster.send(request.replyTo(), new EntityMessage.EntityRecords(request.request(),
+                        List.of(), null, this.threads.histories(request.keys(), request.maxFailures()))));
             case EntityMessage.ManageEntities request ->
-                manage(request.action(), request.keys()).thenAccept((records) -> this.cluster
-                    .send(request.replyTo(), new EntityMessage.EntityRecords(request.request(), records,
-                            (request.keys().size() == 1) ? this.events.arrivalOf(request.keys().getFirst()) : null)));
+                manage(request.action(), request.keys()).thenAccept((records) -> this.cluster.send(request.replyTo(),
+                        new EntityMessage.EntityRecords(request.request(), records,
+                                (request.keys().size() == 1) ? this.events.arrivalOf(request.keys().getFirst()) : null,
+                                List.of())));
             case EntityMessage.EntityRecords response -> Optional.ofNullable(this.pending.get(response.request()))
                 .ifPresent((waiting) -> waiting.complete(response));
         }

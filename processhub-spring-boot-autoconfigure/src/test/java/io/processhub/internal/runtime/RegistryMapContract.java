@@ -12,11 +12,13 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.support.TestApplications;
@@ -161,6 +163,15 @@ public abstract class RegistryMapContract {
         ChildRecord young = complete(rows.get(2), 1_000);
         RegistryView view = viewOf(List.of(old, held, young));
         assertThat(scanAll(view, Instant.ofEpochMilli(1_000)).expired()).containsExactly(old);
+    }
+
+    @Test
+    void tombstoneOfAConfiguredJobNeverExpires() throws Exception {
+        ChildSpec spec = ChildSpec.of("job", "job", Json.NULL).metadata(ChildSource.METADATA, "processhub.children");
+        apply(0, new RegistryCommand.Create(spec, 1, MEMBER, Role.ACTIVE, 1, true));
+        List<ChildRecord> ended = apply(0, new RegistryCommand.Complete(spec.key(), MEMBER, 1, 10, Ending.COMPLETED));
+        assertThat(ended).allMatch(ChildRecord::isSettled);
+        assertThat(scanAll(viewOf(ended), LONG_AGO).expired()).isEmpty();
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
@@ -252,7 +253,7 @@ final class SimMap {
     private static void compare(ChildRecord row, RegistryView view, Instant expiredBefore, List<ChildRecord> newer,
             List<ChildKey> behind, List<ChildRecord> expired) {
         ChildRecord known = view.get(row.key());
-        boolean old = row.isSettled()
+        boolean old = row.isSettled() && !Ending.isRetained(row.spec())
                 && (row.removedAt() < expiredBefore.toEpochMilli() || EntityKeys.isEntity(row.key()));
         if (old && (known == null || !row.isNewerThan(known))) {
             expired.add(row);

@@ -434,7 +434,7 @@ final class SimNode {
             case Effect.CompleteUpdate update ->
                 this.simulation.client().changed(update.request(), update.result(), this.view);
             case Effect.CompleteMove move -> this.moveResults.add(String.valueOf(move.failure()));
-            case Effect.LogInfo _ -> {
+            case Effect.LogInfo _, Effect.RecordExit _ -> {
             }
             case Effect.LogWarning warning -> this.simulation.note(this.name + ": " + warning.what());
             case Effect.RemoveNode remove -> this.simulation.sides().remove(this, remove.node());

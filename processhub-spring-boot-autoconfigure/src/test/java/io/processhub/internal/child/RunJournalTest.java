@@ -1,0 +1,56 @@
+package io.processhub.internal.child;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.protocol.ChildHistory;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.time.Time;
+import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests for {@link RunJournal}. */
+@Tag("supervision")
+class RunJournalTest {
+
+    private final RunJournal journal = new RunJournal();
+
+    @Test
+    void onlyTheLatestFailuresOfTheLatestChildrenAreRetained() {
+        fail("oldest", "feed", "refused");
+        IntStream.range(1, RunJournal.MAX_CHILDREN).forEach((i) -> fail("c" + i, "feed", "refused"));
+        IntStream.range(0, 7).forEach((i) -> fail("latest", "feed", "e" + i));
+        assertThat(this.journal.find(ChildKey.of("oldest"), 0, 99).failures()).isEmpty();
+        assertThat(this.journal.find(ChildKey.of("latest"), 0, 99).failures()).map(ChildHistory.Failure::error)
+            .containsExactly("e6", "e5", "e4", "e3", "e2");
+    }
+
+    @Test
+    void onlyHealthyRunsOfTheSameTypeRuleOutABrokenRelease() {
+        fail("a", "feed", "refused");
+        this.journal.ended("job", Duration.ofMinutes(1), new ExitReason.Completed());
+        this.journal.ended("feed", Duration.ofSeconds(9), new ExitReason.Failed("refused"));
+        assertThat(this.journal.mayBeBroken("feed", 0)).isTrue();
+        this.journal.ended("feed", Duration.ofSeconds(10), new ExitReason.Failed("refused"));
+        assertThat(this.journal.mayBeBroken("feed", 0)).isFalse();
+        assertThat(this.journal.mayBeBroken("feed", 1)).isTrue();
+    }
+
+    @Test
+    void typeThatFirstFailsLongAfterTheRolloutDoesNotCount() {
+        fail("a", "early", "refused");
+        Time.advance(Duration.ofMinutes(11));
+        fail("b", "late", "refused");
+        assertThat(this.journal.mayBeBroken("early", 0)).isTrue();
+        assertThat(this.journal.mayBeBroken("late", 0)).isFalse();
+    }
+
+    private void fail(String id, String type, String error) {
+        this.journal.record(new Effect.RecordExit(ChildKey.of(id), type, 1, error, null));
+    }
+
+}
