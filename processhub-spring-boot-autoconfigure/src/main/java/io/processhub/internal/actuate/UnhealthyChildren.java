@@ -14,8 +14,9 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.MemberId;
-import io.processhub.internal.child.RunJournal;
+import io.processhub.Role;
 import io.processhub.internal.hub.StatusOverlayRegistry;
+import io.processhub.internal.monitor.RunJournal;
 import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.internal.restart.RecoveryMark;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,8 @@ public final class UnhealthyChildren {
         if (row.isRemoved()) {
             return;
         }
-        this.all += count;
+        // An idle standby does not show that this member can do the work.
+        this.all += (claim.role() == Role.PASSIVE && claim.error() == null) ? 0 : count;
         if (claim.state() == Claim.State.FAILED) {
             this.parked.add(name);
             if (QuarantineMark.isQuarantined(claim)) {

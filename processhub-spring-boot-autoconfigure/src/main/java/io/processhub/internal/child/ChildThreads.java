@@ -27,6 +27,7 @@ import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.RunningWork;
 import io.processhub.internal.monitor.CarrierStarvationDetector;
 import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.monitor.RunJournal;
 import io.processhub.internal.protocol.ChildHistory;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
@@ -167,7 +168,8 @@ public final class ChildThreads {
     private void onSignal(CoordinatorInput signal) {
         if (signal instanceof CoordinatorInput.ChildExited exited) {
             Optional.ofNullable(this.running.get(exited.key()))
-                .ifPresent((ended) -> this.journal.ended(ended.type(), ended.timeActive(), exited.reason()));
+                .ifPresent((ended) -> this.journal.ended(ended.type(), ended.timeActive(),
+                        exited.reason() instanceof ExitReason.Completed));
         }
         removeIfExited(signal, this.running);
         this.host.signal(signal);

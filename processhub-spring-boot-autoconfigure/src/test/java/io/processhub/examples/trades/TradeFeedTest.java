@@ -22,6 +22,14 @@ class TradeFeedTest {
             feed.timePasses(Duration.ofSeconds(20));
             assertThat(feed.states()).containsExactly(new Position(42), new Position(43), new Position(44));
             assertThat(feed.ask("where are you?", Long.class)).isEqualTo(44);
+        }
+    }
+
+    @Test
+    void feedContinuesAfterAMove() {
+        Exchange exchange = (symbol, after) -> after + 1;
+        try (ChildTestKit feed = ChildTestKit.of(new TradeFeed(exchange), new Args("EURUSD", Duration.ofSeconds(10)))) {
+            feed.state(new Position(43)).start().timePasses(Duration.ZERO);
             feed.move();
             try (ChildTestKit moved = ChildTestKit.of(new TradeFeed(exchange),
                     new Args("EURUSD", Duration.ofSeconds(10)))) {

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
+import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.Member;
@@ -63,6 +64,15 @@ class UpstreamOutageClusterTest {
             assertThat(old.get("/health/processHub").text()).contains("parked");
             try (WebMember joined = start("processhub.cluster.labels.age=new")) {
                 await().until(() -> joined.hub().members().stream().allMatch(Member::isUp));
+                ChildSpec replicated = ChildSpec.of("idle", "keeper", null);
+                old.hub().start(replicated.requireLabel("age", "old")).join().orThrow();
+                old.hub().update(replicated.replicas(2)).join().orThrow();
+                await().until(() -> joined.get(HUB + "/child?id=idle")
+                    .list("replicas")
+                    .filter((replica) -> replica.path("runningSince").isString())
+                    .count() == 2);
+                assertThat(joined.hub().find("idle").flatMap(ChildRecord::active).orElseThrow().member().value())
+                    .isEqualTo(old.id());
                 joined.hub().start(connection("b").requireLabel("age", "new")).join().orThrow();
                 awaitParked(joined, 3);
                 assertThat(joined.get("/health/processHub").status()).isEqualTo(503);
@@ -128,6 +138,25 @@ class UpstreamOutageClusterTest {
             other.hub().stop("a").join().orThrow();
             other.hub().start(spec).join().orThrow();
             assertThat(child(other).path("failures")).as("failures of an earlier child with this ID").isEmpty();
+        }
+    }
+
+    @Test
+    void failuresOfAllReplicasAreShownAndAllAreRestarted() {
+        try (WebMember first = start(); WebMember second = start()) {
+            awaitBoth(first, second);
+            first.hub().start(connection("a").replicas(2)).join().orThrow();
+            outage.complete("refused");
+            await().until(() -> child(first).path("replicas")
+                .findValuesAsString("state")
+                .equals(List.of("FAILED", "FAILED")));
+            await().untilAsserted(() -> assertThat(child(first).path("failures").findValuesAsString("member"))
+                .containsOnly(first.id(), second.id()));
+            restoreUpstream();
+            assertThat(restartParked(first, "{}")).isEqualTo(1);
+            await().until(() -> child(first).path("replicas")
+                .findValuesAsString("state")
+                .equals(List.of("RUNNING", "RUNNING")));
         }
     }
 

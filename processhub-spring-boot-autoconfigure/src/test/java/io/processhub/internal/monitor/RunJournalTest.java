@@ -1,4 +1,4 @@
-package io.processhub.internal.child;
+package io.processhub.internal.monitor;
 
 import java.time.Duration;
 import java.util.stream.IntStream;
@@ -7,7 +7,6 @@ import io.processhub.ChildKey;
 import io.processhub.internal.protocol.ChildHistory;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.time.Time;
-import io.processhub.restart.ExitReason;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -32,10 +31,10 @@ class RunJournalTest {
     @Test
     void onlyHealthyRunsOfTheSameTypeRuleOutABrokenRelease() {
         fail("a", "feed", "refused");
-        this.journal.ended("job", Duration.ofMinutes(1), new ExitReason.Completed());
-        this.journal.ended("feed", Duration.ofSeconds(9), new ExitReason.Failed("refused"));
+        this.journal.ended("job", Duration.ofMinutes(1), true);
+        this.journal.ended("feed", Duration.ofSeconds(9), false);
         assertThat(this.journal.mayBeBroken("feed", 0)).isTrue();
-        this.journal.ended("feed", Duration.ofSeconds(10), new ExitReason.Failed("refused"));
+        this.journal.ended("feed", Duration.ofSeconds(10), false);
         assertThat(this.journal.mayBeBroken("feed", 0)).isFalse();
         assertThat(this.journal.mayBeBroken("feed", 1)).isTrue();
     }

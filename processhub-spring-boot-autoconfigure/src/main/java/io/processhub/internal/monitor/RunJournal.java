@@ -1,4 +1,4 @@
-package io.processhub.internal.child;
+package io.processhub.internal.monitor;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +13,6 @@ import io.processhub.ChildKey;
 import io.processhub.internal.protocol.ChildHistory;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.time.Time;
-import io.processhub.restart.ExitReason;
 
 /**
  * Records how the runs of this member's children have ended, for the endpoint and for
@@ -56,15 +55,15 @@ public final class RunJournal {
         }
     }
 
-    synchronized ChildHistory find(ChildKey key, long runningSince, int maxFailures) {
+    public synchronized ChildHistory find(ChildKey key, long runningSince, int maxFailures) {
         ChildHistory known = this.histories.getOrDefault(key, new ChildHistory(key, 0, 0, List.of()));
         return new ChildHistory(key, runningSince, known.nextStart(),
                 known.failures().stream().limit(maxFailures).toList());
     }
 
     /** Record a run. Time as a standby does not count, because a standby does no work. */
-    void ended(String type, Duration timeActive, ExitReason reason) {
-        if (timeActive.compareTo(HEALTHY_RUN) >= 0 || reason instanceof ExitReason.Completed) {
+    public void ended(String type, Duration timeActive, boolean returned) {
+        if (timeActive.compareTo(HEALTHY_RUN) >= 0 || returned) {
             this.healthyRunsByType.merge(type, 1L, Long::sum);
         }
     }
