@@ -10,31 +10,17 @@ import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Checks that the relative links and anchors in the documentation resolve. */
+/**
+ * Checks the references from source files to the manual. {@code .ci/site} checks those
+ * within the manual.
+ */
 @Tag("project")
 class LinksTest {
 
-    private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]*))?\\)");
-
     private static final Pattern HEADING = Pattern.compile("^#+ (.+)$", Pattern.MULTILINE);
-
-    static List<Path> documents() {
-        return Snippet.documents();
-    }
-
-    @ParameterizedTest
-    @MethodSource("documents")
-    void everyLinkResolves(Path document) {
-        assertThat(LINK.matcher(Snippet.read(document))
-            .results()
-            .filter((link) -> !resolves(document, link))
-            .map(MatchResult::group)).isEmpty();
-    }
 
     /**
      * Log messages, alerts, scripts and Javadoc name a page by its path from the root.
@@ -47,7 +33,7 @@ class LinksTest {
                     "processhub-spring-boot-autoconfigure/src/main")
             .flatMap(LinksTest::textFiles)) {
             assertThat(files.flatMap((file) -> page.matcher(Snippet.read(file)).results())).isNotEmpty()
-                .filteredOn((link) -> !resolves(Snippet.ROOT.resolve("README.md"), link))
+                .filteredOn((link) -> !resolves(link))
                 .map(MatchResult::group)
                 .isEmpty();
         }
@@ -58,8 +44,8 @@ class LinksTest {
             .filter((file) -> file.getFileName().toString().matches("[^.]*|.*\\.(java|js|json|html|sql|ya?ml)"));
     }
 
-    private static boolean resolves(Path document, MatchResult link) {
-        Path target = link.group(1).isEmpty() ? document : document.resolveSibling(link.group(1));
+    private static boolean resolves(MatchResult link) {
+        Path target = Snippet.ROOT.resolve(link.group(1));
         return Files.exists(target) && (link.group(2) == null || anchors(target).contains(link.group(2)));
     }
 
