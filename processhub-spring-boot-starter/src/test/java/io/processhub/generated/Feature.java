@@ -93,6 +93,14 @@ enum Feature {
                             CallOptions.idempotent(work.id()).withTimeout(TestApplications.LONG))
                     .perform(work)));
         client.assertCommitted(work);
+        if (client.rounds() % 2 == 1) {
+            declarePause(client, id, replicas, true);
+            // The previous release ignores a declared pause.
+            client.await(id + " has ended on all members", () -> client.plan().has(Event.PREVIOUS_RELEASE) || Boolean
+                .parseBoolean(
+                        client.retry((hub, _) -> hub.find(id).filter((row) -> row.claims().isEmpty()).isPresent())));
+            declarePause(client, id, replicas, false);
+        }
         // The hub's number applies beside the previous release, and a member with an
         // older application version takes no replicas.
         boolean fewer = client.plan().has(Event.PREVIOUS_RELEASE) || client.plan().has(Setting.VERSIONS);
@@ -469,6 +477,14 @@ enum Feature {
                 2;
             default -> 1;
         };
+    }
+
+    private static void declarePause(Client client, String id, int replicas, boolean paused) {
+        client.retry(Client.run((hub) -> {
+            ChildSpec spec = ChildSpec.of(id, "replicated", null)
+                .metadata("processhub.replicas", String.valueOf(replicas));
+            hub.update(paused ? spec.metadata("processhub.declared-pause", "true") : spec).join().orThrow();
+        }));
     }
 
 }
