@@ -20,6 +20,10 @@ package io.processhub;
  * The hub polls for the alarms of passivated entities. The cost of a poll depends on the
  * number of due alarms. For entities that are not durable, the hub also scans all states
  * after a membership change, and every 10 s to 5 min depending on how long a scan takes.
+ * <p>
+ * An alarm is usually up to 0.1 s late for an active child, and up to a second for a
+ * passivated entity. A durable alarm that falls due while all members are down fires
+ * after they restart.
  */
 @FunctionalInterface
 public interface AlarmListener {
@@ -31,7 +35,8 @@ public interface AlarmListener {
      * When it returns, the hub clears the alarm, unless the method has set a new one, and
      * writes that change together with any state that the method has
      * {@linkplain ChildContext#save saved}. If the method throws, or the member dies
-     * before that write, the alarm is delivered again.
+     * before that write, the alarm is delivered again. If it throws, any alarm that it
+     * had set is discarded.
      * @throws Exception if the alarm could not be handled; it is retried after a delay
      * that doubles from one second to one minute
      */

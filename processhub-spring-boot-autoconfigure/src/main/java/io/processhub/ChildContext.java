@@ -136,8 +136,8 @@ public interface ChildContext<A extends @Nullable Object> {
      * If the called method throws, its changes after its last save are undone.
      * <p>
      * If the write is not confirmed within {@code processhub.save-timeout}, the caller
-     * receives a {@link ChildCallException} and the child restarts from the stored state,
-     * which may or may not include the write.
+     * receives a {@link ChildCallException} with the reason {@code CHILD_STOPPED}, and
+     * the child restarts from the stored state, which may or may not include the write.
      * <p>
      * That restart increases the epoch. During a network partition, the confirmed writes
      * of durable entities, and of a {@link State} in the {@code jdbc} store, are safe

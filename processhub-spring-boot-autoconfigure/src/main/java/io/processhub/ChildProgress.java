@@ -37,10 +37,10 @@ public record ChildProgress<P>(String workId, Status status, @Nullable P value) 
 
         /**
          * The outcome is unknown, because the work's member is no longer reachable, the
-         * child has lost its claim, or it was stopped or moved before its {@code run}
-         * method or a future had finished. Work that outlasts a network partition is
-         * reported as running again, unless another execution of its method has replaced
-         * it.
+         * child was aborted (as after an eviction or an unconfirmed commit), or it was
+         * stopped or moved before its {@code run} method or a future had finished. Work
+         * that outlasts a network partition is reported as running again, unless another
+         * execution of its method has replaced it.
          */
         LOST
 

@@ -3,18 +3,19 @@ package io.processhub;
 /**
  * Implemented by a {@link ChildProcess} that has state. Such a child resumes from its
  * latest {@linkplain ChildContext#checkpoint(Object) checkpoint} when it is restarted or
- * taken over. With the {@code hot-swap} migration strategy and {@code
- * processhub.migration.hot-swap.handover=true}, it also transfers its current state when
- * it moves to another member.
+ * taken over. If the migration strategy ({@code cold-swap} or {@code hot-swap}) has
+ * {@code handover=true}, it also transfers its current state when it moves to another
+ * member.
  * <p>
  * The state is serialized by a {@link StateSerializer}, by default as JSON, and must not
  * exceed {@code processhub.max-state-size}.
  * <p>
- * If a call throws an exception after saving a state, that state is written, and a retry
- * with the same idempotency key gets the same failure. A child without {@code run}
- * restarts if it does not export its earlier state after {@link #importState} has undone
- * a call. A change to its alarm is undone too, unless the method saved a state or threw a
- * business exception.
+ * The hub can {@linkplain #exportState undo} the unsaved changes of a call, alarm,
+ * listener or scheduled method that throws. If a call throws an exception after saving a
+ * state, that state is written, and a retry with the same idempotency key gets the same
+ * failure. A child without {@code run} restarts if it does not export its earlier state
+ * after {@link #importState} has undone a call. A change to its alarm is undone too,
+ * unless the method saved a state or threw a business exception.
  * <p>
  * If the child is {@link Concurrent}, or a returned future fails later, other calls may
  * have used the bean. If its state has changed, the child then restarts from its last
@@ -39,7 +40,8 @@ public interface Handover<S> {
      * <p>
      * If this method throws an exception, times out, or returns a state that cannot be
      * handed over, the child stays on its member by default, and {@code run} is called
-     * again on the same instance. If the member is leaving, or if {@code
+     * again on the same instance. The hub retries the move after 10 seconds. If the
+     * member is leaving, or if {@code
      * processhub.migration.hot-swap.on-handover-failure} is {@code move-without-state},
      * the child moves anyway and resumes from its latest checkpoint.
      * <p>

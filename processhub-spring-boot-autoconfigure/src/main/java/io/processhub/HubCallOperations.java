@@ -221,9 +221,9 @@ public interface HubCallOperations {
 
     /**
      * Delete the state, alarm and idempotency keys of an entity, in order with its calls.
-     * A later call finds a new entity. Deleting an entity that does not exist succeeds.
-     * Its pending and failed messages to itself are deleted too. To remove all its other
-     * messages as well, use {@link #erase}.
+     * A later call finds a new entity. The deletion succeeds even if the entity does not
+     * exist or cannot be activated. Its pending and failed messages to itself are deleted
+     * too. To remove all its other messages as well, use {@link #erase}.
      * <p>
      * If an entity deletes itself in a call, message, alarm or listener, the future
      * completes at once. The deletion is then the last change that this work commits.
@@ -258,18 +258,23 @@ public interface HubCallOperations {
      * and from it in every status, and the pauses that it has set. For a group, it is the
      * messages and pauses. The states of other children are not searched.
      * <p>
-     * A worker erases in batches, independently of the caller's transaction, until it
-     * finds nothing more. Running work of a selected entity is interrupted if it does not
-     * end within about a minute. If another child is executing a selected message, the
-     * erasure cancels it and waits for it. No other selected message begins. A later call
-     * or message creates a new entity, so stop that traffic first.
+     * A worker (a member that can run children) erases in batches, independently of the
+     * caller's transaction, until it finds nothing more. Running work of a selected
+     * entity is interrupted if it does not end within about a minute. If another child is
+     * executing a selected message, the erasure cancels it and waits for it. No other
+     * selected message begins. A later call or message creates a new entity, so stop that
+     * traffic first.
      * <p>
      * A pending message from a sender that stays is given up, and its
      * {@link HubMessage#onFailure onFailure} message is sent. With a database, an erasure
      * of entities ends with a search after the commit timeout, which is 13 seconds by
      * default.
      * <p>
-     * An erasure is not atomic. Repeat it if it fails or this member crashes.
+     * An erasure keeps trying while a member or the database does not respond, work does
+     * not end, or new traffic keeps arriving. It is not atomic. Repeat it if it fails, or
+     * if this member or that worker crashes or is evicted, because delivery of the
+     * remaining messages resumes within about ten seconds. See {@link ErasureSelector}
+     * for further rules.
      * @param selector what to erase
      * @return a future that completes when nothing selected remains. It fails if the
      * store does not support the selector, if the hub stops, if a missing member could
@@ -419,6 +424,16 @@ public interface HubCallOperations {
      * never disturbs the method's commit, and a method that returns nevertheless takes
      * effect. The request is stored with the cancellation, so it survives a crash of this
      * member.
+     * <p>
+     * The hub interrupts the method once. If the method outlasts the interrupt, as in
+     * {@code join()}, and then begins SQL, the hub withdraws the interrupt so that the
+     * method can store its result. It interrupts again after
+     * {@code processhub.calls.blocked-after} (10 s), or after the timeout if that is
+     * shorter.
+     * <p>
+     * To interrupt a message that you replace, cancel it first. An operator passes
+     * {@code interrupt=true} to {@code discard-message} or {@code discard-messages}, or
+     * chooses the interrupt when discarding a running message in the dashboard.
      * @param api an interface that the entity implements
      * @param id the ID of the entity
      * @param name the name of the message
@@ -440,9 +455,12 @@ public interface HubCallOperations {
     }
 
     /**
-     * Pause some messages until they are {@linkplain #resumeMessages resumed}. A second
-     * after this method has returned, none of them starts on any member. Running messages
-     * end, and sending still succeeds.
+     * Pause some messages until they are {@linkplain #resumeMessages resumed}. The pause
+     * takes effect on all members within one second plus the database's response time.
+     * Running messages complete, including one that is waiting for its database
+     * connection. Sending still succeeds, and calls and alarms continue. A paused message
+     * also holds back its sender's later messages to the same receiver.
+     * {@link #messagePauses()} shows who has set each pause.
      * <p>
      * The pause is stored at once, outside the current transaction, and replaces the
      * application's earlier pause with an equal selector, but not an operator's. This

@@ -12,10 +12,10 @@ import java.lang.annotation.Target;
  * time.
  * <p>
  * The method must return {@code void}, and takes either no parameter or a
- * {@link ScheduledRun}. It is invoked through the bean's proxy, so annotations such as
- * {@code @Transactional} apply. Specify exactly one of {@link #cron()},
- * {@link #fixedRate()} and {@link #fixedDelay()}. Property placeholders are resolved in
- * all text attributes.
+ * {@link ScheduledRun}. It is invoked on a new virtual thread and through the bean's
+ * proxy, so annotations such as {@code @Transactional} apply. Specify exactly one of
+ * {@link #cron()}, {@link #fixedRate()} and {@link #fixedDelay()}. Property placeholders
+ * are resolved in all text attributes.
  * <p>
  * Each schedule is a child of the hub. Its runs do not overlap, and no scheduled time
  * runs twice, provided that the hub uses a quorum strategy or the network is not
@@ -39,6 +39,32 @@ import java.lang.annotation.Target;
  * starting, moving, shutting down or paused. The {@code scheduledtasks} endpoint also
  * lists schedules, and reports every failure as a {@link ProcessHubException} that names
  * the original exception.
+ *
+ * <h2>Operating a schedule</h2>
+ * <p>
+ * The schedule's child has the ID {@code @schedule/<name>} and the tag
+ * {@code processhub.schedule}. You can pause or move it like any other child. A paused
+ * schedule cannot be triggered, and is not reported as overdue.
+ * <p>
+ * A trigger needs write access to the endpoint. The triggered run waits for the current
+ * one, and is lost if the member stops before it begins.
+ * <p>
+ * The hub logs a run that hangs as blocked, with its stack trace. It does so after
+ * {@code processhub.calls.blocked-after} or twice the duration of the longest earlier
+ * run, whichever is later.
+ * <p>
+ * The state of a removed or disabled schedule remains, because the hub cannot distinguish
+ * a removal from absent members. To delete the state, call
+ * {@code hub.stop("@schedule/name")}.
+ *
+ * <h2>Limits</h2>
+ * <ul>
+ * <li>Each run causes up to three writes of the schedule's state, and the hub waits for
+ * the confirmation of each. While the state cannot be stored, the schedule waits.</li>
+ * <li>If two members in a row are lost within a minute while they host a schedule, the
+ * hub can quarantine it, even if it is healthy. It does not run until it is
+ * released.</li>
+ * </ul>
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)
@@ -116,7 +142,10 @@ public @interface HubScheduled {
     /** The policies for missed runs. */
     enum Missed {
 
-        /** Skip them. The latest one still runs if it is at most ten seconds late. */
+        /**
+         * Skip them. The latest one still runs if it is at most ten seconds late. The hub
+         * logs a warning if a slow store causes a run to be skipped.
+         */
         SKIP,
 
         /** Run the method once, for the latest missed time. */

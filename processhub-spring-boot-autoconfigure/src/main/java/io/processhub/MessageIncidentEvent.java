@@ -7,6 +7,13 @@ package io.processhub;
  * <p>
  * The event is not stored, and a crash can lose it. Use {@link HubMessage#onFailure} for
  * a reaction that must take place.
+ * <p>
+ * A message whose method has committed a transaction of its own is listed as pending
+ * while it runs. After a crash, it is reported as a dead letter about ten seconds after
+ * the takeover.
+ * <p>
+ * In a test, {@code ClusterTestKit}'s members publish the same events, and
+ * {@code ChildTestKit.messageIncidents()} returns them.
  *
  * @param kind what has happened
  * @param messageId the ID of the message

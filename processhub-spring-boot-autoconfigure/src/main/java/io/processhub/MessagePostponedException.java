@@ -11,6 +11,16 @@ import java.util.Objects;
  * method has already committed remain, and the next delivery runs the whole method again.
  * <p>
  * In a direct call, this is an ordinary exception.
+ * <p>
+ * The message is delivered up to a second late. A postponement does not lengthen the
+ * backoff, and can be repeated any number of times.
+ * <p>
+ * The extents {@code GROUP} and {@code LIMIT} are stored as a pause, which an operator
+ * can see and end. The postponed message itself still waits for its time.
+ * <p>
+ * If the method has committed a transaction, and the member or the database fails before
+ * the postponement is stored, the message becomes a dead letter. The hub cannot know that
+ * the method would have postponed it.
  */
 public class MessagePostponedException extends RuntimeException {
 

@@ -18,6 +18,41 @@ import java.util.function.UnaryOperator;
  * All methods may be used from any thread. They throw {@link ChildStateException} while
  * the bean is being created, and if this instance is not the only active replica.
  *
+ * <h2>Failed methods</h2>
+ * <p>
+ * A method without {@code @Transactional} can fail after one of its transactions has
+ * committed. Unless that transaction was read-only, the hub does not repeat the method:
+ * <ul>
+ * <li>A message becomes a dead letter, unless it is postponed.</li>
+ * <li>A call that repeats the idempotency key gets the same failure, or {@code TIMED_OUT}
+ * after a crash.</li>
+ * <li>Only an alarm is still repeated.</li>
+ * </ul>
+ *
+ * <h2>Retries, aspects and rollbacks</h2>
+ * <ul>
+ * <li>Each invocation by {@code @Retryable} is an attempt of its own, so the changes of a
+ * failed one are discarded. An exception that the method itself catches or retries undoes
+ * nothing.</li>
+ * <li>A message or alarm also counts as failed if an aspect catches its exception, or
+ * after {@code setRollbackOnly}, unless a fallback then makes a change.</li>
+ * <li>After a rollback, including one to a savepoint, read the state again. Changing the
+ * value that you read earlier fails.</li>
+ * </ul>
+ *
+ * <h2>Work outside the call's transaction</h2>
+ * <p>
+ * Some work commits independently of the call, so a retry of the call repeats it:
+ * <ul>
+ * <li>A {@code REQUIRES_NEW} transaction within another transaction.</li>
+ * <li>A transaction of an aspect, or one on another database.</li>
+ * <li>SQL outside any transaction. Such SQL is not fenced either.</li>
+ * </ul>
+ * <p>
+ * A change throws {@code ChildStateException} if the current transaction cannot include
+ * it. That is the case if the transaction is read-only, suspended or on another database,
+ * or if the state is kept in memory or in a custom store.
+ *
  * <h2>Other threads</h2>
  * <p>
  * Use {@link #update} in {@code run}, in a future and in a callback. {@code set} fails if
@@ -34,6 +69,11 @@ import java.util.function.UnaryOperator;
  * The hub cannot trace a value that your code carries from a completed call to another
  * thread, or from one call into another. It logs a warning when a thread that has never
  * read the state replaces it.
+ * <p>
+ * The threads of one child take turns at the state. A call or transaction holds it from
+ * its first access to its end, even if the child is {@code @Concurrent} and so runs
+ * several calls at once. Other threads wait for up to {@code processhub.save-timeout}
+ * (9.5 s by default); after that, they can only read.
  *
  * <h2>Inner transactions</h2>
  * <p>
@@ -49,6 +89,18 @@ import java.util.function.UnaryOperator;
  * <p>
  * Unlike a {@code State}, a {@link Handover} cannot join a transaction. If it calls
  * {@code save} within one, the hub logs one warning.
+ *
+ * <h2>Kotlin coroutines</h2>
+ * <p>
+ * A change on another dispatcher is rejected. Within your own {@code runBlocking},
+ * however, the hub rejects it only if the function that contains the {@code runBlocking}
+ * has switched the dispatcher. If a function that it calls switches, the change counts as
+ * one on another thread. The hub logs a warning if that function is part of the child's
+ * class. A {@code suspend} function of the child has no such limit.
+ * <p>
+ * A {@code suspend} function has the same order, commit, rollback and validation as a
+ * blocking one. It can also use a reactive transaction manager, and any exception rolls
+ * that transaction back.
  *
  * @param <T> the type of the value, preferably a record
  * @see StateVersion

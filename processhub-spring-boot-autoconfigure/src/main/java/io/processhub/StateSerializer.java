@@ -63,6 +63,47 @@ import java.lang.reflect.Type;
  * value for every primitive number, such as an {@code int}. A missing value is rejected
  * instead of becoming zero.
  *
+ * <h2>Values without a declared type</h2>
+ * <p>
+ * Only a state must keep its comparators and the classes of values declared as
+ * {@code Object}. In an argument or reply, a record that is declared as {@code Object}
+ * arrives as a {@code Map}, and an enum constant as a {@code String}.
+ * <p>
+ * The wildcard in {@code Reply<?>} has the bound of its type parameter. If JSON cannot be
+ * read as that bound, as with {@code Comparable}, the value is rejected in a field. In a
+ * parameter or return type, the wildcard then counts as {@code Object}.
+ * <p>
+ * In a collection that is declared as {@code Object}, an enum constant is sent as text
+ * and can arrive as another enum's constant of that name. To prevent that, put the
+ * collection in a record that declares its element type.
+ *
+ * <h2>Kotlin types</h2>
+ * <p>
+ * Data classes, enums, sealed types (also generic ones), {@code data object}, nullable
+ * types, collections, arrays, {@code Pair}, {@code Triple}, value classes, unsigned
+ * numbers and {@code kotlin.time.Duration} are supported. A {@code Sequence}, or a
+ * {@code Flow} as a reply, is sent with all its elements, so it must be finite.
+ * <p>
+ * A state that holds your own class as {@code Any} is rejected. In an argument or reply,
+ * your class arrives as a {@code Map}, and a small {@code Long} as an {@code Int}. The
+ * following are also rejected:
+ * <ul>
+ * <li>An unset {@code lateinit}, or a map key whose value class holds null.</li>
+ * <li>{@code Lazy} and functions. Use a {@code List} or the computed value.</li>
+ * <li>An {@code object} with a {@code var}, or a class with an {@code internal} property
+ * or a private one outside its constructor. Use a data class.</li>
+ * <li>A value class whose content is a type parameter. As a function's parameter or
+ * result, it is accepted only if the content is a {@code String}, {@code Int},
+ * {@code Double} or {@code Boolean}. As a property, it is accepted only if the content
+ * arrives as the same class. Use a data class.</li>
+ * <li>Your own class in a type such as {@code Either<*, *>} or
+ * {@code Either<Nothing, Long>}. The JVM omits all type arguments of a declaration with
+ * {@code Nothing}, so they count as {@code Any}. Declare actual types.</li>
+ * <li>Your own class in a subtype's own type parameter, as in
+ * {@code Failed<E> : Outcome<Nothing>}, because no declaration determines that parameter.
+ * Use a type parameter of the sealed type.</li>
+ * </ul>
+ *
  * @see Handover
  */
 public interface StateSerializer {

@@ -31,7 +31,8 @@ public interface StateWatch extends AutoCloseable {
     interface Listener<S> {
 
         /**
-         * Handle a state. This method may block; it then skips to the latest state.
+         * Handle a state. This method may block; it then skips to the latest state, and
+         * delays no other listener.
          * @param state the state, or an empty optional if none is stored
          * @throws Exception to end the watch
          */

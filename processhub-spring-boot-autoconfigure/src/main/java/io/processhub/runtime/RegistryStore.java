@@ -35,6 +35,10 @@ public interface RegistryStore {
      * record {@linkplain #mayReplace may not be replaced}, change nothing and throw a
      * {@link NotStoredException}. Skip a record that {@linkplain #mayDelete may not be
      * deleted}.
+     * <p>
+     * If this method rejects an outdated record, the other starts, stops and updates in
+     * that write also fail and must be repeated, because the hub cannot tell which record
+     * was the cause.
      * @param bucket the number of the bucket
      * @param written the new versions of the records to write
      * @param forgotten the last versions of the records to delete
