@@ -1,31 +1,34 @@
 package com.example.tenants;
 
-import java.io.EOFException;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.function.Consumer;
 
-final class EventClient implements AutoCloseable {
+import org.springframework.stereotype.Component;
 
-    private final HttpClient http = HttpClient.newHttpClient();
+@Component
+public class EventClient {
 
-    void connect(URI url, Consumer<String> onEvent, Consumer<Exception> onDisconnect) {
+    public AutoCloseable connect(URI url, String password, long after, Consumer<Long> onEvent,
+            Consumer<Exception> onDisconnect) {
+        HttpRequest request = HttpRequest.newBuilder(url)
+            .headers("Authorization", "Bearer " + password, "Last-Event-ID", String.valueOf(after))
+            .build();
+        HttpClient http = HttpClient.newHttpClient();
         Thread.startVirtualThread(() -> {
             try {
-                http.send(HttpRequest.newBuilder(url).build(), BodyHandlers.ofLines()).body().forEach(onEvent);
-                onDisconnect.accept(new EOFException("The server closed the connection"));
+                var response = http.send(request, BodyHandlers.ofLines());
+                response.body().map(Long::valueOf).forEach(onEvent);
+                onDisconnect.accept(new IOException("Disconnected with status " + response.statusCode()));
             }
             catch (Exception ex) {
                 onDisconnect.accept(ex);
             }
         });
-    }
-
-    @Override
-    public void close() {
-        http.shutdownNow();
+        return http::shutdownNow;
     }
 
 }

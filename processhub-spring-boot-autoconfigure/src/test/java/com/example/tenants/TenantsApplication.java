@@ -2,8 +2,10 @@ package com.example.tenants;
 
 import java.net.URI;
 
+import com.example.tenants.TenantConnection.Args;
 import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
+import io.processhub.ChildSpecCustomizer;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -13,7 +15,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 @SpringBootApplication
 public class TenantsApplication {
 
-    record Tenant(String id, URI url) {
+    record Tenant(String id, URI url, boolean paused, int replicas) {
     }
 
     public static void main(String[] args) {
@@ -22,11 +24,25 @@ public class TenantsApplication {
 
     @Bean
     ChildSource tenants(JdbcClient database) {
-        return () -> database.sql("select id, url from tenant")
+        return () -> database.sql("select id, url, paused, replicas from tenant")
             .query(Tenant.class)
             .stream()
-            .map((tenant) -> ChildSpec.of(tenant.id(), TenantConnection.class,
-                    new TenantConnection.Args(tenant.url())));
+            .map((tenant) -> ChildSpec.of(tenant.id(), TenantConnection.class, new Args(tenant.url(), null))
+                .paused(tenant.paused())
+                .replicas(tenant.replicas()));
+    }
+
+    @Bean
+    ChildSpecCustomizer passwords(JdbcClient database) {
+        return ChildSpecCustomizer.forArgs(Args.class, (spec, args) -> {
+            var query = database.sql("select password from tenant where id = ?").param(spec.key().value());
+            return new Args(args.url(), query.query(String.class).single());
+        });
+    }
+
+    @Bean
+    TenantConnection.Handler handler(JdbcClient database) {
+        return (tenant, event) -> database.sql("insert into event values (?, ?)").params(tenant, event).update();
     }
 
 }

@@ -3,7 +3,6 @@ package com.example.upstream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.concurrent.Executors;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -19,11 +18,16 @@ public class EventServer {
     }
 
     private static void stream(HttpExchange exchange) {
-        System.out.println("Opened " + exchange.getRequestURI());
         try (exchange) {
+            if (!"Bearer secret".equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+                exchange.sendResponseHeaders(401, -1);
+                return;
+            }
+            long event = Long.parseLong(exchange.getRequestHeaders().getFirst("Last-Event-ID"));
+            System.out.println("Opened " + exchange.getRequestURI() + " after " + event);
             exchange.sendResponseHeaders(200, 0);
             while (true) {
-                exchange.getResponseBody().write((Instant.now() + "\n").getBytes(StandardCharsets.UTF_8));
+                exchange.getResponseBody().write((++event + "\n").getBytes(StandardCharsets.UTF_8));
                 exchange.getResponseBody().flush();
                 Thread.sleep(1000);
             }
