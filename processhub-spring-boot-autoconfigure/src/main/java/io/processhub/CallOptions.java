@@ -82,11 +82,20 @@ public final class CallOptions {
      * replies are rewritten with every state.
      * <p>
      * Renaming or moving the interface does not affect stored keys. Renaming the method,
-     * or adding its first overload, can. The comparison of arguments ignores the element
-     * order in an argument that may contain a set, the scale of numbers and {@code null}
-     * properties. With {@code processhub.calls.propagate-authentication}, another user's
-     * call with the same key is authorized and executed separately. With
-     * {@code Handover}, a call that saves nothing can also run again after a crash.
+     * or adding its first overload, can.
+     * <p>
+     * The comparison of arguments ignores the order of a set or map, the scale of numbers
+     * and null properties. The order of a list counts. However, the hub may not recognize
+     * a list that is declared as {@code Collection} or {@code Object}, or is inside a
+     * value with custom deserialization. A call that only reorders such a list then gets
+     * the first reply.
+     * <p>
+     * A repeated key gets the same business exception again. After any other exception,
+     * the method is executed again if nothing was stored. With
+     * {@code processhub.calls.propagate-authentication}, another user's call with the
+     * same key is authorized and executed separately, provided that the authentication is
+     * on the calling thread. With {@code Handover}, a call that saves nothing can also
+     * run again after a crash.
      * <p>
      * The state can be stored before the reply if the method returns a future or commits
      * a transaction of its own, or if a {@code Handover} calls {@code saveAndWait} or is
@@ -122,6 +131,9 @@ public final class CallOptions {
      * An exception that is stored under an idempotency key keeps its type if you move its
      * class, but not if you rename it. A subclass of the declared exception must stay
      * below the same two top package levels, such as {@code com.example}.
+     * <p>
+     * The message and the non-transient fields are sent as JSON, without the cause or the
+     * stack trace. Declaring {@code Exception} or {@code RuntimeException} has no effect.
      * @return the modified copy
      */
     public CallOptions withDeclaredExceptions() {

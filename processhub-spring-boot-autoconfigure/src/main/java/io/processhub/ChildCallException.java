@@ -33,7 +33,10 @@ public class ChildCallException extends ProcessHubException {
          */
         PARKED,
 
-        /** The child's type does not support the call. */
+        /**
+         * The child's type does not support the call, or the idempotency key was used
+         * with other arguments.
+         */
         NOT_SUPPORTED,
 
         /**
@@ -43,12 +46,15 @@ public class ChildCallException extends ProcessHubException {
          */
         NOT_SERIALIZABLE,
 
-        /** The child threw an exception. See {@link ChildCallException#thrown()}. */
+        /**
+         * The child threw an exception, which its member logs. See
+         * {@link ChildCallException#thrown()}.
+         */
         CHILD_THREW,
 
         /**
-         * The child was stopped during the call. The call may have been executed
-         * partially or completely.
+         * The child was stopped during the call, or its write was not confirmed. The call
+         * may have been executed partially or completely.
          */
         CHILD_STOPPED,
 

@@ -17,6 +17,29 @@ import java.util.stream.Stream;
  * a member with the older one polls, because both versions can read its specs. A source
  * also updates and stops paused children, but a change of type waits for the resume. To
  * pause a child and keep its state, return it as {@link ChildSpec#paused}.
+ * <p>
+ * If the application has several hubs, assign the source to one of them by its name, as
+ * in {@code @Qualifier("games")}.
+ *
+ * <h2>Delayed removals</h2>
+ * <p>
+ * In two cases, children stop only once they are missing from three consecutive polls:
+ * <ul>
+ * <li>The source had more than ten children, and more than {@code
+ * processhub.sources.max-stopped-share} of them are missing.</li>
+ * <li>The poll took longer than {@code processhub.sources.interval}.</li>
+ * </ul>
+ * <p>
+ * New and changed children are always applied at once. While a removal is delayed or a
+ * source fails, the polling member logs a warning, publishes the event {@code
+ * SourceDoubted}, and shows the reason in the health detail {@code sources}.
+ *
+ * <h2>A source that hangs</h2>
+ * <p>
+ * Each source has its own thread. If a poll outlasts the interval, its stack trace
+ * appears in the log and the health detail. After {@code processhub.sources.timeout}, the
+ * hub interrupts the poll and counts it as failed. The timeout then grows, so that a slow
+ * source still completes, and is reset when a poll returns within the configured time.
  *
  * @see ProcessHubOperations#refresh()
  */

@@ -95,6 +95,10 @@ public interface Handover<S> {
      * This method is executed like a call to the child, concurrently with
      * {@link ChildProcess#run run}. The hub calls {@link #exportState} before it and
      * passes its result to {@link #importState}.
+     * <p>
+     * The merge waits behind the child's calls. If it has not begun after 30 seconds, the
+     * other side's state is discarded with a warning. The hub does not merge the state of
+     * a child that the other side has deleted or stopped.
      * @param mine the state of the surviving instance
      * @param theirs the state of the instance that was stopped
      * @return the state with which the child continues; {@code mine} by default

@@ -12,6 +12,13 @@ package io.processhub;
  * <p>
  * Like children, hooks and listeners run on new threads that inherit no thread-local
  * values. A Spring listener that blocks for 10 seconds is logged with its stack trace.
+ * <p>
+ * A hook that hangs delays the others only until it is interrupted, and then has its own
+ * queue. It loses its remaining events at shutdown.
+ * <p>
+ * Up to 50,000 events wait for the listeners, and as many for the hooks. Further events
+ * are dropped with a warning, as are those that still wait one second after the hub has
+ * stopped.
  *
  * @param <E> the event type
  * @param id the ID of the hook; not blank, and unique among the hooks of a member

@@ -10,6 +10,48 @@ import org.jspecify.annotations.Nullable;
 /**
  * Operations that call children and entities, send them messages and access their stored
  * state. See {@link ProcessHubOperations} for the rules that apply to all operations.
+ *
+ * <h2>Validation of arguments</h2>
+ * <p>
+ * If the child's class is {@code @Validated} and an argument violates a constraint, the
+ * method does not run. The caller receives a {@code ConstraintViolationException}, even
+ * if Spring is configured to throw {@code MethodValidationException}. Other violations,
+ * such as those of a return value, a JPA entity or a nested call, are ordinary failures
+ * unless the method declares the exception.
+ * <ul>
+ * <li>A stored message is not retried. It becomes a dead letter, or its compensation is
+ * sent. Avoid constraints such as {@code @PastOrPresent} on its arguments, because their
+ * result depends on the receiver's clock and on how long the message has waited.</li>
+ * <li>Under an idempotency key, the violations are stored as the call's result. A
+ * corrected request needs a new key.</li>
+ * </ul>
+ * <p>
+ * Each violation has its message, message template, property path and root bean class.
+ * The message is in the default locale of the child's member. The invalid value, the
+ * beans and the constraint descriptor are {@code null}, because a failure can be stored
+ * and values can be confidential.
+ *
+ * <h2>Blocked calls</h2>
+ * <p>
+ * A call counts as blocked after {@code processhub.calls.blocked-after}. If a message's
+ * receiver has a {@code timeout}, that time begins when the timeout expires. Otherwise,
+ * it begins again whenever the method publishes progress.
+ * <p>
+ * If {@code processhub.calls.on-blocked} interrupts the call, the caller's exception or
+ * the message's last error names that property. An entity's last error on the dashboard
+ * shows only the method's exception, so check the log for the interrupt.
+ * <p>
+ * The hub's own reads and writes before and after the method are timed separately, and
+ * are not interrupted. A slow one is logged with {@code has been waiting}, and also
+ * appears in health and meters.
+ * <p>
+ * The hub also reads and writes within a method's transaction. An interrupt during SQL
+ * closes the connection, which a slow database takes long to replace. If {@code
+ * on-blocked} is {@code interrupt} or {@code restart}, the hub's statements and the wait
+ * for their connection therefore do not count, up to three times {@code blocked-after} in
+ * total. That time delays the report, and is not included in the reported duration. The
+ * application's statements and the commit do count, as does the wait for a connection if
+ * the child has no state.
  */
 public interface HubCallOperations {
 
@@ -149,6 +191,11 @@ public interface HubCallOperations {
      * completes. A Kotlin {@code suspend} function suspends its caller. Methods that
      * return a {@code Stream} are not supported. If the child throws an exception, the
      * caller receives its type name, message and causes.
+     * <p>
+     * A {@code Flux} or Kotlin {@code Flow} must be finite. The child's member collects
+     * all elements in memory, up to {@code processhub.max-message-size}, and the caller
+     * receives them together. If the stream has not completed within the call's timeout,
+     * the call fails with {@code TIMED_OUT}, and the hub cancels the stream.
      * @param <T> the interface type
      * @param api an interface that the child implements
      * @param id the child ID
@@ -227,6 +274,17 @@ public interface HubCallOperations {
      * <p>
      * If an entity deletes itself in a call, message, alarm or listener, the future
      * completes at once. The deletion is then the last change that this work commits.
+     * <p>
+     * Under {@code divergence}, an entity that works without being called can run on both
+     * sides of a network partition. If it has a state, a deletion on one side also ends
+     * the instance on the other, at its next write to the database or at the merge. The
+     * entity can still start again, without a state, in two cases: the other side has no
+     * copy of the state, or the entity is durable and moves before it has noticed the
+     * deletion. Use a quorum strategy if that matters.
+     * <p>
+     * While the cluster changes from {@code consistent-hashing} to another distribution
+     * strategy, an activation in flight can also start a deleted entity again without a
+     * state. Repeat the deletion after the change.
      * @param api an interface that exactly one entity type implements
      * @param id the ID of the entity
      * @return a future that completes when the deletion is confirmed, or fails with a

@@ -70,6 +70,16 @@ public interface HubChildOperations {
      * database, at the latest when the partition heals. If the connection breaks during
      * the commit, or a member is lost, the outcome is unknown and the error is
      * {@link ChildError.TimedOut}.
+     * <p>
+     * If a member dies during a start or stop, the request is forwarded to the next
+     * owner. If the registry map does not respond, a start is retried during the first
+     * half of its timeout. A start directly after a crash can still time out, because a
+     * member that has not noticed the crash forwards it to the dead member.
+     * <p>
+     * To cancel a start whose outcome is unknown, stop the child through the same member,
+     * or use {@link StartOptions.OnFailure#ROLLBACK}. As long as that member runs, it
+     * then stops the child if it appears within ten minutes of the failure. Only a new
+     * start through that member revokes this.
      * @param specs the children to start
      * @param options the start options
      * @return a future for the result, which reports failures of individual children as
@@ -331,6 +341,9 @@ public interface HubChildOperations {
      * confirmation. Commit your changes first: the sources are polled on other threads.
      * <p>
      * If this member has no quorum, a timeout is reported as {@link NoQuorumException}.
+     * <p>
+     * A child with an unknown type or invalid arguments does not fail the future, and is
+     * only logged.
      * @return a future that fails with a {@link ProcessHubException} if a source throws,
      * or if the refresh takes more than 30 seconds
      * @throws HubNotRunningException if the hub is not running on this member

@@ -127,10 +127,11 @@ public @interface HubEntity {
      * Alias for {@link HubProcess#retention()}. Messages and calls with an idempotency
      * key count as writes, and extend the retention. Reads do not.
      * <p>
-     * Each member checks up to 500 entities of the type per second, and deletes those in
-     * its own ranges. Between passes it waits for a tenth of the retention, at most an
-     * hour. An entity is activated for its deletion. If the time of an entity's last
-     * write is unknown, its retention begins with the first check.
+     * During a pass, each member reads at least 500 entities of the type per poll, and
+     * more if the database is fast. It polls about once a second, and deletes the expired
+     * entities in its own ranges. Between passes it waits for a tenth of the retention,
+     * at most an hour. An entity is activated for its deletion. If the time of an
+     * entity's last write is unknown, its retention begins with the first check.
      * @return the retention, or an empty string to retain entities forever
      */
     @AliasFor(annotation = HubProcess.class)

@@ -23,6 +23,8 @@ import org.springframework.stereotype.Component;
  * The annotation can also be placed on a {@code @Bean} method that returns a {@code
  * ChildProcess}. The method is then called for each incarnation. Use this form for a
  * lambda or for a class that you cannot annotate.
+ *
+ * <h2>Lifecycle</h2>
  * <p>
  * The application fails to start if a child type requires a bean that does not exist.
  * Children start at Spring Boot's {@code ApplicationReadyEvent}, or at the context
@@ -31,12 +33,19 @@ import org.springframework.stereotype.Component;
  * again with the context. A slow constructor, destroy method or {@link RoleAware#onRole}
  * is reported like a blocked call, but is not interrupted for being slow.
  * <p>
+ * Until children may start, a new member is {@code CORDONED} and receives none.
+ * Application runners delay them by at most {@code processhub.startup-timeout}. The wait
+ * also ends as soon as the application's code starts a child.
+ *
+ * <h2>Spring features</h2>
+ * <p>
  * A child can be an {@code ApplicationListener} or have {@code @EventListener} methods.
  * Conditions and returned events work as usual, but exceptions are logged and do not
  * reach the publisher. Standbys receive no events, and queued events are dropped when the
- * child stops or moves. For a {@code @TransactionalEventListener}, the event is queued in
- * the specified phase. The method never runs in the publisher's transaction, even with
- * {@code BEFORE_COMMIT}.
+ * child stops or moves. If 10,000 events and calls are waiting for a child, further
+ * events are logged and dropped. For a {@code @TransactionalEventListener}, the event is
+ * queued in the specified phase. The method never runs in the publisher's transaction,
+ * even with {@code BEFORE_COMMIT}.
  * <p>
  * A {@code @Scheduled} method runs only after {@code run} has begun, and skips the
  * executions that a busy child misses. Its schedule starts again after each restart or
@@ -48,6 +57,12 @@ import org.springframework.stereotype.Component;
  * {@code getId()} method. If a bean method returns an interface, the hub finds the
  * annotations only when it builds the first child. This support for Spring features does
  * not apply to child types in a parent context.
+ * <p>
+ * Spring applies advice such as {@code @Transactional} through a subclass. A record or
+ * final class that needs one fails startup, and a class with only private constructors
+ * fails at its first use. Do not declare the methods of an advised class {@code final}:
+ * as on any bean, they would run without the advice and without the instance's fields.
+ * All attempts of a {@code @Retryable} method count as one call, with one timeout.
  */
 @Target({ ElementType.TYPE, ElementType.METHOD })
 @Retention(RetentionPolicy.RUNTIME)
@@ -83,6 +98,9 @@ public @interface HubProcess {
      * occupies one. The hub never adds carriers beyond
      * {@code jdk.virtualThreadScheduler.maxPoolSize}. If it adds none, computing children
      * can delay all virtual threads, including those that send responses.
+     * <p>
+     * A member with a fraction of a core can also report an occupied carrier for a
+     * child's first call, which loads classes.
      * @return {@code true} to use platform threads instead of virtual threads
      */
     boolean computes() default false;
@@ -110,6 +128,29 @@ public @interface HubProcess {
      * to 10000, for example {@code "50"}. Property placeholders are resolved. First
      * starts, restarts, takeovers, moves and replicas all count. If members disagree, the
      * lowest limit applies. An entity type cannot have a limit.
+     * <p>
+     * The limit also applies to the recovery after a full restart, and on members that
+     * set none. Each side of a network partition has its own limit. A single second can
+     * exceed it by a tenth, or more if a member is overloaded. A placeholder that
+     * resolves to an empty string turns it off.
+     * <ul>
+     * <li>A child that waits for its turn is shown as {@code starting} or {@code
+     * restarting}. It can be stopped, paused or updated, and calls wait for it until
+     * their timeout.</li>
+     * <li>A start completes while the child is still waiting, unless it uses
+     * {@link StartOptions#awaitBuilt(boolean)}. A child whose start reports
+     * {@code TimedOut} still starts.</li>
+     * <li>A child keeps running on its old member until the limit allows its move to
+     * begin. It has to wait on its new member only if the move then takes over 10
+     * seconds.</li>
+     * <li>A member that shuts down moves its children at the limited rate for half of
+     * {@code
+     * processhub.shutdown-timeout}. The remaining children then hand over their state and
+     * wait on their new members. To avoid that downtime, raise the timeout or drain the
+     * member first.</li>
+     * <li>{@code ClusterTestKit} applies the limit, and {@code ChildTestKit} ignores
+     * it.</li>
+     * </ul>
      * @return the limit, or an empty string for no limit
      */
     String maxStartsPerSecond() default "";
@@ -122,6 +163,16 @@ public @interface HubProcess {
      * {@code processhub.durable=false}. Stop all children of the type before changing
      * this attribute. Otherwise, each loses its state at its next start, and its registry
      * record keeps the previous setting until it is updated.
+     * <p>
+     * The hub acknowledges the start or stop of a durable child only after its commit,
+     * for which it waits up to {@code processhub.durability.time-limit}.
+     * <p>
+     * After a restart of all members, durable children remain {@code PENDING} for {@code
+     * processhub.durability.cluster-settle}, so that other members can join. The {@code
+     * database} preset skips this wait. Each member then takes over {@code
+     * processhub.durability.recovery-rate} children per second, with higher epochs than
+     * before. Stopped and completed children stay stopped, even if the configuration
+     * declares them.
      * @return {@code false} to keep them only in the cluster's memory
      */
     boolean durable() default true;

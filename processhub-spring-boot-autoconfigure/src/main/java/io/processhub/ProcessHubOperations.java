@@ -28,6 +28,19 @@ package io.processhub;
  * A child cannot wait for a {@code stop}, {@code move}, {@code drain} or {@code stopHub}
  * that has to terminate the child itself. The wait fails at once, and the operation
  * continues.
+ *
+ * <h2>Lookups and watches during failures</h2>
+ * <ul>
+ * <li>Lookups wait up to 10 seconds for a registry that is being loaded, and then throw
+ * instead of finding nothing.</li>
+ * <li>Without a quorum, lookups return the last known records, and omit the active
+ * entities of unreachable members.</li>
+ * <li>If a member cannot load some stored children, it starts the others and retries.
+ * Meanwhile, its {@code find} throws for these children. Lists, and lookups on other
+ * members, omit them, so that one invalid row does not make every lookup fail.</li>
+ * <li>Watches of durable entities also work without a quorum, unless the member may be
+ * reading a former primary of the database.</li>
+ * </ul>
  */
 public interface ProcessHubOperations extends HubChildOperations, HubCallOperations, HubClusterOperations {
 

@@ -5,6 +5,21 @@ import java.time.Duration;
 /**
  * Determines what happens when a child ends without having been requested to stop.
  * <p>
+ * <strong>Resetting the delay.</strong> The restart delay returns to its initial value
+ * after a healthy run, a move or a takeover. A run that ends with a failure was healthy
+ * if it meets both of these conditions, not counting the time in the constructor:
+ * <ul>
+ * <li>It lasted at least as long as {@code within}.</li>
+ * <li>It lasted two minutes, or twice as long as the longest failed run since the last
+ * reset.</li>
+ * </ul>
+ * <p>
+ * For example, a child whose connection attempts each time out after 60 seconds keeps
+ * backing off, whereas a feed that is disconnected every five minutes reconnects at once.
+ * To back off from failures that take longer than two minutes, raise {@code within}.
+ * Health can still list a recovering child, with an error that begins with
+ * {@code Running again}.
+ * <p>
  * <strong>Quarantine.</strong> A crashed member cannot report the cause, so the hub
  * counts for each child how many members were lost in a row while they ran it. Two losses
  * are in a row if the second occurs within {@code processhub.restart.crash-window} of the
@@ -31,9 +46,25 @@ import java.time.Duration;
  * is on trial, that child is quarantined, and the others are taken over at once.
  * <p>
  * If another crash would cost the last member or the quorum, a child that stands out is
- * quarantined provisionally. Its trial starts automatically when another member joins. If
- * a lost member returns without having restarted, its loss does not count, and the
- * children that it delayed or quarantined start at once.
+ * quarantined provisionally. Its error then reads
+ * {@code Quarantined until another member joins}. Its trial starts once the cluster can
+ * afford to lose a member, and at least 10 seconds after the join. If another suspect has
+ * just started on the same member, the trial waits for up to one crash window, so that
+ * the hub can attribute a further crash. If a lost member returns without having
+ * restarted, its loss does not count, and the children that it delayed or quarantined
+ * start at once.
+ * <p>
+ * The quarantine has these limits:
+ * <ul>
+ * <li>A faulty child that does not stand out is found only by the trials after the third
+ * loss, so it crashes at least four members.</li>
+ * <li>Unrelated crashes can delay or quarantine an innocent child, particularly a
+ * temporary one with unique arguments.</li>
+ * <li>The crash window begins at the takeover, so it must also cover the wait for a
+ * {@linkplain HubProcess#maxStartsPerSecond() start limit}.</li>
+ * <li>Counts and quarantines exist only in memory, and do not survive the loss of all
+ * members.</li>
+ * </ul>
  *
  * @param mode the kinds of termination that cause a restart
  * @param maxRestarts the number of restarts that are allowed within the window before the
@@ -78,6 +109,10 @@ public record RestartPolicy(Mode mode, int maxRestarts, Duration within, Backoff
         /**
          * Try the child on the member that would own it next, with a reset failure count.
          * Park it if it also exceeds the limit there, or if there is no such member.
+         * <p>
+         * A relocated child that is running returns only if its former member restarts,
+         * no other member can run it, or you move it or call {@code rebalance()}. A
+         * standby on the former member can still be promoted.
          */
         RELOCATE
 

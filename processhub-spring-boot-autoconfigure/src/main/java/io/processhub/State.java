@@ -102,6 +102,40 @@ import java.util.function.UnaryOperator;
  * blocking one. It can also use a reactive transaction manager, and any exception rolls
  * that transaction back.
  *
+ * <h2>Locks and the idle timeout</h2>
+ * <p>
+ * If another session locks a child's row, the writes of that child fail after {@code
+ * processhub.durability.time-limit}. They hold their other locks until then.
+ * <p>
+ * The database ends a child's transaction that is idle for {@code
+ * processhub.durability.transaction-idle-timeout}, with these exceptions:
+ * <ul>
+ * <li>Just before the commit, PostgreSQL allows only a third more than {@code
+ * time-limit}, which makes 12 seconds by default.</li>
+ * <li>For a schedule, and for a child that has no {@code State} and is not executing a
+ * message, idle time counts only while the member is unresponsive.</li>
+ * <li>In {@code readyToMove}, {@code exportState} and a promotion's {@code importState},
+ * plain JDBC on a wrapped lazy connection may start the timeout only with {@code
+ * DataSourceUtils.applyTransactionTimeout}.</li>
+ * <li>H2 has no such limit.</li>
+ * </ul>
+ *
+ * <h2>Lazy connections</h2>
+ * <p>
+ * The hub fetches a lazy connection only at your first statement or the commit, so a
+ * child can choose the target of a routing data source within its transaction. To detect
+ * that statement, the hub wraps the connection or observes Spring's {@code
+ * ConnectionHolder}. This has two limits:
+ * <ul>
+ * <li>The hub cannot observe a subclass of {@code ConnectionHolder}. If your transaction
+ * manager binds one, {@code DataSourceUtils.applyTransactionTimeout} neither starts the
+ * idle timeout nor makes a statement cancelable.</li>
+ * <li>A writing transaction fails if a connection from a {@code
+ * TransactionAwareDataSourceProxy} is open during the wrapping. Make the transaction
+ * manager a bean, so that the hub wraps before your method runs, and leave no such
+ * connection open in a transaction listener.</li>
+ * </ul>
+ *
  * @param <T> the type of the value, preferably a record
  * @see StateVersion
  */

@@ -32,6 +32,14 @@ import org.springframework.beans.factory.annotation.Qualifier;
  * {@code processhub.durability.connections} is 0. It then logs a warning at startup,
  * unless the bean has this qualifier. A write that gets no connection fails with the
  * pool's name.
+ * <p>
+ * A tracing wrapper around HikariCP must forward {@code unwrap}, as datasource-proxy
+ * does.
+ * <p>
+ * While the database refuses some of the hub's storage connections, the hub keeps the
+ * others beyond HikariCP's {@code max-lifetime}, because it might be unable to replace
+ * them. A stopped hub or a paused application context keeps its connections and its
+ * heartbeat, because its Hazelcast member still holds data.
  */
 @Target({ ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER, ElementType.TYPE, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

@@ -37,6 +37,22 @@ import io.processhub.PartitionToleranceStrategy;
  * A request that fails or has no effect is retried after a quarter of a lease duration.
  * The delay doubles up to one lease duration.
  *
+ * <h2>Rare cases</h2>
+ * <ul>
+ * <li>A member's children wait if another member and the database are slow at the same
+ * time.</li>
+ * <li>If two members cannot reach each other but both reach a third, the children of one
+ * may stay down or restart until the network recovers.</li>
+ * <li>Successors of killed members need not wait for the outage timeout if you call
+ * {@code resetClusterSize}. Members that restart on the same machines and addresses
+ * resume within seconds, if they are alone or have kept their {@code java.io.tmpdir}.
+ * After a graceful shutdown, successors wait only if the last member could not record its
+ * departure.</li>
+ * <li>An evicted member rejoins before its states in memory are merged. A child whose
+ * copies were all on evicted members can therefore start empty, even on its former
+ * member. It loses its new changes when the earlier state returns.</li>
+ * </ul>
+ *
  * @param outage how long connected members continue while the database is unreachable, 10
  * s to 1 day. A member that is not a voter and cannot reach any voter waits equally long
  * before it replaces them. While a member that was removed for not responding is expected

@@ -63,6 +63,10 @@ import static org.awaitility.Awaitility.await;
  * {@link ChildContext#sleep}, alarms and idle timeouts use a simulated clock that only
  * {@link #timePasses} advances. The test fails if the child does not sleep or end within
  * 30 seconds of real time in that method, or if any other wait exceeds one minute.
+ * <p>
+ * The kit honors postponements and pauses of messages, but applies no limits or timeouts.
+ * If a pause names a limit, the kit therefore pauses the messages to the type of that
+ * name.
  */
 public final class ChildTestKit implements AutoCloseable {
 
@@ -231,6 +235,8 @@ public final class ChildTestKit implements AutoCloseable {
      * Exchange messages with another kit and those connected to it, and use its clock.
      * {@link #timePasses} on any of them delivers the messages of all. Their children can
      * also call each other, once the called kit has been started.
+     * <p>
+     * Kits do not detect deadlocks, so calls that wait for each other time out.
      * @param other the other kit
      * @return this kit
      * @throws IllegalStateException if the child has already been started
