@@ -19,6 +19,7 @@ import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -36,8 +37,10 @@ import org.springframework.core.env.Environment;
  * recognizes these keys in any registry.
  * <p>
  * The hub adds both keys to the {@code Registration} before it is sent, and to the copy
- * that Eureka's client has made. It does not overwrite keys that the application has set,
- * and logs a warning if the metadata cannot be modified.
+ * that Eureka's client has made. A registration that has no metadata until it is sent, as
+ * with ZooKeeper, is sent again. The hub does not overwrite keys that the application has
+ * set. If it cannot add the port, startup fails, unless members are discovered in another
+ * way.
  * <p>
  * The discovery client is queried whenever Hazelcast searches for members, which is every
  * few seconds. If the registry does not respond, the hub logs this once and uses the last
@@ -61,8 +64,10 @@ public final class HubDiscoveryAutoConfiguration {
 
     @Bean
     RegistrationMetadataPublisher processHubAnnouncement(ObjectProvider<HubParts> hubs,
-            ObjectProvider<Registration> registrations) {
-        return new RegistrationMetadataPublisher(() -> address(hubs), registrations);
+            ObjectProvider<Registration> registrations, ObjectProvider<ServiceRegistry<?>> registry,
+            ObjectProvider<MemberDirectory> directory) {
+        return new RegistrationMetadataPublisher(() -> address(hubs), registrations, registry,
+                () -> directory.getIfUnique() instanceof DiscoveredMembers members && members.isUsed());
     }
 
     /**

@@ -29,6 +29,8 @@ public final class DiscoveredMembers implements MemberDirectory {
 
     private volatile String lastWarning = "";
 
+    private volatile boolean used;
+
     /**
      * Create a directory for the instances of a service.
      * @param registersItself reports whether this application registers itself in a
@@ -42,11 +44,21 @@ public final class DiscoveredMembers implements MemberDirectory {
 
     @Override
     public boolean listsThisApplication() {
-        return this.registersItself.getAsBoolean() || !members().isEmpty();
+        return this.registersItself.getAsBoolean() || !lookUp().isEmpty();
+    }
+
+    /** Return whether the member has searched for its cluster in this directory. */
+    public boolean isUsed() {
+        return this.used;
     }
 
     @Override
     public List<InetSocketAddress> members() {
+        this.used = true;
+        return lookUp();
+    }
+
+    private List<InetSocketAddress> lookUp() {
         try {
             List<ServiceInstance> instances = this.client.getInstances(this.serviceId);
             this.known = instances.stream().flatMap((one) -> MemberMetadata.addressIn(one).stream()).toList();

@@ -1,6 +1,7 @@
 package io.processhub.internal.cloud;
 
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.processhub.internal.logging.EscapingLogger;
@@ -10,21 +11,42 @@ import org.slf4j.Logger;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.Registration;
-import org.springframework.context.ApplicationListener;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.context.event.EventListener;
 
 /**
- * Adds this member's address to the metadata of the application's service registrations
- * before they are registered. Entries that the application has set itself are preserved.
- *
- * @param address supplies the address on which the member listens
+ * Adds this member's address to the metadata of the application's service registrations,
+ * as early as each one allows. Entries that the application has set itself are preserved.
  */
-public record RegistrationMetadataPublisher(Supplier<String> address, ObjectProvider<Registration> registrations)
-        implements
-            SmartInitializingSingleton,
-            ApplicationListener<InstancePreRegisteredEvent> {
+public final class RegistrationMetadataPublisher implements SmartInitializingSingleton {
 
     private static final Logger log = EscapingLogger.of(RegistrationMetadataPublisher.class);
+
+    private final Supplier<String> address;
+
+    private final ObjectProvider<Registration> registrations;
+
+    private final ObjectProvider<ServiceRegistry<?>> registry;
+
+    private final BooleanSupplier required;
+
+    /** The registration that is being registered without the member's address. */
+    private volatile @Nullable Registration incomplete;
+
+    /**
+     * Create a publisher.
+     * @param address supplies the address on which the member listens
+     * @param required reports whether members discover each other through the registry
+     */
+    public RegistrationMetadataPublisher(Supplier<String> address, ObjectProvider<Registration> registrations,
+            ObjectProvider<ServiceRegistry<?>> registry, BooleanSupplier required) {
+        this.address = address;
+        this.registrations = registrations;
+        this.registry = registry;
+        this.required = required;
+    }
 
     /**
      * Add the metadata as soon as all singletons exist, because some service registries
@@ -39,31 +61,62 @@ public record RegistrationMetadataPublisher(Supplier<String> address, ObjectProv
      * Add the metadata just before the application is registered. Some registrations have
      * no metadata map until then.
      */
-    @Override
-    public void onApplicationEvent(InstancePreRegisteredEvent event) {
-        announce(event.getRegistration());
+    @EventListener
+    void beforeRegistration(InstancePreRegisteredEvent event) {
+        this.incomplete = announce(event.getRegistration()) ? null : event.getRegistration();
     }
 
-    private void announce(Registration registration) {
+    /**
+     * Repeat a registration that had no metadata map before it was registered, such as
+     * that of ZooKeeper. One that still has no service ID has not been registered.
+     */
+    @EventListener(InstanceRegisteredEvent.class)
+    @SuppressWarnings("unchecked")
+    void afterRegistration() {
+        Registration registration = this.incomplete;
+        if (registration == null || registration.getServiceId() == null) {
+            return;
+        }
+        this.incomplete = null;
+        ServiceRegistry<Registration> target = (ServiceRegistry<Registration>) this.registry.getIfUnique();
+        if (target != null && announce(registration)) {
+            target.deregister(registration);
+            target.register(registration);
+        }
+        else {
+            reportMissingAddress(registration);
+        }
+    }
+
+    /** Try to add the address, and return whether the registration contains one. */
+    private boolean announce(Registration registration) {
         Map<String, String> member = MemberMetadata.of(this.address.get(), registration);
         try {
-            put(member, registration.getMetadata());
+            Map<String, String> metadata = registration.getMetadata();
+            if (metadata != null) {
+                member.forEach(metadata::putIfAbsent);
+            }
         }
         catch (UnsupportedOperationException ex) {
-            log.warn(
-                    "The metadata of {} is read-only, so other members cannot discover this member through it."
-                            + " Add these entries to its configuration: {}",
-                    registration.getClass().getSimpleName(), member);
+            if (registration.getServiceId() != null && MemberMetadata.addressIn(registration).isEmpty()) {
+                reportMissingAddress(registration);
+            }
         }
         catch (RuntimeException ex) {
             log.debug("The metadata of {} is not available yet", registration.getClass().getSimpleName(), ex);
+            return false;
         }
+        return MemberMetadata.addressIn(registration).isPresent();
     }
 
-    private static void put(Map<String, String> member, @Nullable Map<String, String> metadata) {
-        if (metadata != null && !metadata.keySet().containsAll(member.keySet())) {
-            member.forEach(metadata::putIfAbsent);
+    private void reportMissingAddress(Registration registration) {
+        String message = "The metadata of " + registration.getClass().getSimpleName()
+                + " is read-only, so other instances cannot find this member through it. Add these entries to the"
+                + " registry client's metadata: " + MemberMetadata.of(this.address.get(), registration);
+        if (this.required.getAsBoolean()) {
+            throw new IllegalStateException(message + ". Alternatively, choose another processhub.cluster.join.mode.");
         }
+        log.warn("{}", message);
     }
 
 }

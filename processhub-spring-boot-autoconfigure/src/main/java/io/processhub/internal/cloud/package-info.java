@@ -14,8 +14,8 @@
  * <li>Many class paths contain a {@code DiscoveryClient} that knows no instances. Unless
  * it is configured explicitly, discovery is therefore used only if the service registry
  * lists a member or the application registers itself.</li>
- * <li>The Eureka tests are the only tests in the starter module, because the Eureka
- * client would register every application that shares its class path.</li>
+ * <li>Real registries are tested in other modules, because a registry's client would
+ * register every application that shares its class path.</li>
  * </ul>
  */
 @NullMarked

@@ -14,14 +14,17 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.consul.TestConsulRegistration;
 import org.springframework.context.ApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** Tests that the member's address is published to service registries. */
 @Tag("cloud")
@@ -115,6 +118,46 @@ class AnnouncementClusterTest {
                 assertThat(output).contains("The metadata of TestRegistration is read-only",
                         "processhub.hazelcast.port=" + port(context));
             });
+    }
+
+    @Test
+    @Tag("variation")
+    void readOnlyMetadataFailsStartupIfDiscoveryNeedsIt() {
+        discovering().withBean(Registration.class, () -> new TestRegistration("feeds", Map.of()))
+            .run((context) -> assertThat(context).getFailure()
+                .hasMessageContainingAll("processhub.hazelcast.port=", "processhub.cluster.join.mode"));
+    }
+
+    @Test
+    @Tag("variation")
+    void readOnlyMetadataThatContainsThePortIsAccepted(CapturedOutput output) {
+        discovering()
+            .withBean(Registration.class, () -> new TestRegistration("feeds", Map.of(MemberMetadata.PORT, "5701")))
+            .run((context) -> assertThat(context).hasNotFailed());
+        assertThat(output).doesNotContain("read-only");
+    }
+
+    @Test
+    @Tag("variation")
+    void registrationThatDiscardsMetadataFailsOnceItIsRegistered() {
+        Registration discarding = new TestRegistration("feeds") {
+
+            @Override
+            public Map<String, String> getMetadata() {
+                return new HashMap<>();
+            }
+
+        };
+        discovering().run((context) -> {
+            context.publishEvent(new InstancePreRegisteredEvent(this, discarding));
+            assertThatIllegalStateException()
+                .isThrownBy(() -> context.publishEvent(new InstanceRegisteredEvent<>(this, "configuration")))
+                .withMessageContaining("processhub.hazelcast.port=");
+        });
+    }
+
+    private static ApplicationContextRunner discovering() {
+        return CloudContexts.withCloud().withPropertyValues("processhub.cluster.join.mode=discovery-client");
     }
 
     private static Map<String, String> metadata(AssertableApplicationContext context) {
