@@ -75,8 +75,11 @@ record JoinConfigurer(ClusterProperties properties, Supplier<String> application
                 // The database repairs the maps too, so compare the backups less often.
                 .setProperty("hazelcast.partition.backup.sync.interval", "120");
             case DISCOVERY_CLIENT -> discover(config, address);
-            case KUBERNETES ->
-                HazelcastDiscovery.inKubernetes(this.properties.join().kubernetes(), this.properties.port(), config);
+            case KUBERNETES -> {
+                new KubernetesAccessCheck(this.properties.join().kubernetes()).run();
+                yield HazelcastDiscovery.inKubernetes(this.properties.join().kubernetes(), this.properties.port(),
+                        config);
+            }
         };
     }
 
