@@ -403,3 +403,90 @@ tests:
               description: "Retry or discard them. See docs/production/operations.md#dead-letters"
       - alertname: ProcessHubDeadLetters
         eval_time: 3m
+  - name: call-only instances are healthy, in their own job and in the worker's
+    interval: 1m
+    input_series:
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="a"}', values: '1+0x20'}
+      - {series: 'processhub_members{namespace="live", job="web", hub="default", instance="x"}', values: '1+0x20'}
+      - {series: 'processhub_call_only{namespace="live", job="web", hub="default", instance="x"}', values: '1+0x20'}
+      - {series: 'processhub_members{namespace="live", job="web", hub="default", instance="y"}', values: '1+0x20'}
+      - {series: 'processhub_call_only{namespace="live", job="web", hub="default", instance="y"}', values: '1+0x20'}
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="z"}', values: '1+0x20'}
+      - {series: 'processhub_call_only{namespace="live", job="feeds", hub="default", instance="z"}', values: '1+0x20'}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS[1h])
+        eval_time: 10m
+  - name: two healthy environments have the same job name
+    interval: 1m
+    input_series:
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="a"}', values: '1+0x20'}
+      - {series: 'processhub_members{namespace="staging", job="feeds", hub="default", instance="b"}', values: '1+0x20'}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS[1h])
+        eval_time: 10m
+  - name: only one hub of one environment is partitioned
+    interval: 1m
+    input_series:
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="a"}', values: '2+0x20'}
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="b"}', values: '2+0x20'}
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="games", instance="a"}', values: '2+0x4 1+0x15'}
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="games", instance="b"}', values: '2+0x4 1+0x15'}
+      - {series: 'processhub_members{namespace="staging", job="feeds", hub="games", instance="c"}', values: '1+0x20'}
+    promql_expr_test:
+      - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubSplit", namespace="live", hub="games"}', value: 1}
+  - name: all workers of one environment die beside a call-only instance, and a new one starts
+    interval: 1m
+    input_series:
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="a"}', values: '2+0x4 stale'}
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="b"}', values: '2+0x4 stale'}
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="c"}', values: '_x15 1+0x5'}
+      - {series: 'processhub_members{namespace="staging", job="feeds", hub="default", instance="d"}', values: '1+0x20'}
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="x"}', values: '2+0x4 0+0x9 1+0x5'}
+      - {series: 'processhub_call_only{namespace="live", job="feeds", hub="default", instance="x"}', values: '1+0x20'}
+    promql_expr_test:
+      - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+      - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubNoMembers", namespace="live", hub="default"}', value: 1}
+      - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+  - name: the last running worker dies beside a drained one
+    interval: 1m
+    input_series:
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="a"}', values: '1+0x4 stale'}
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="b"}', values: 'NaN NaN NaN NaN NaN NaN NaN NaN NaN'}
+    promql_expr_test:
+      - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubNoMembers", namespace="live", hub="default"}', value: 1}
+  - name: members under a majority quorum restart one after the other
+    interval: 1m
+    input_series:
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="a"}', values: '3+0x4 2 2 3 2 2 3+0x5'}
+      - {series: 'processhub_members_required{namespace="live", job="feeds", hub="default", instance="a"}', values: '2+0x15'}
+      - {series: 'processhub_quorum{namespace="live", job="feeds", hub="default", instance="a"}', values: '1+0x15'}
+      - {series: 'processhub_members{namespace="live", job="feeds", hub="default", instance="b"}', values: '3+0x4 stale 1 3 2 2 3+0x5'}
+      - {series: 'processhub_quorum{namespace="live", job="feeds", hub="default", instance="b"}', values: '1+0x4 stale 0 1+0x8'}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS[1h])
+        eval_time: 15m
+  - name: a child fails once a minute, and those of another hub fail only in one burst
+    interval: 1m
+    input_series:
+      - {series: 'processhub_child_restarts_total{namespace="live", job="feeds", hub="default", instance="a"}', values: '0+1x20 20+0x10'}
+      - {series: 'processhub_child_restarts_total{namespace="live", job="feeds", hub="games", instance="a"}', values: '0+0x4 500+0x25'}
+    promql_expr_test:
+      - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+      - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubChildrenFailing", namespace="live", hub="default"}', value: 1}
+      - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
+        eval_time: 27m

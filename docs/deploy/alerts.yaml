@@ -1,20 +1,47 @@
-# Prometheus alerting rules. Each description explains how to respond. Tested by alerts-test.yaml.
+# Prometheus alerting rules. Each description explains how to respond. See docs/production/monitoring.md.
+# The labels namespace, job and hub identify a cluster. alerts-test.yaml tests the rules.
 # A hub that was deliberately stopped or drained reports NaN, which matches none of the comparisons below.
 groups:
   - name: processhub
     rules:
+      - record: processhub:worker_members
+        # One series for each worker, whose value is the number of workers that it sees.
+        expr: processhub_members unless processhub_call_only == 1
+      - record: processhub:unseen_workers
+        # Positive if any worker sees fewer workers than Prometheus does, however many sides the partition has.
+        expr: >
+          count by (namespace, job, hub) (processhub:worker_members > 0)
+          - min by (namespace, job, hub) (processhub:worker_members > 0)
+      - record: processhub:children_down
+        expr: >
+          max by (namespace, job, hub) (processhub_registry_pending unless processhub_call_only == 1) > 0
+          or sum by (namespace, job, hub) (processhub_children{state=~"starting|restarting|failed"}) > 0
+          or sum by (namespace, job, hub) (processhub_children_stalled{step=~"owner|registry|grant"}) > 0
+          or 0 * group by (namespace, job, hub) (processhub:worker_members)
+      - alert: ProcessHubNoMembers
+        # A worker has disappeared, and none is running. The metric "up" would miss pods that have been deleted.
+        expr: >
+          group by (namespace, job, hub) (present_over_time(processhub:worker_members[1d]) unless processhub:worker_members)
+          unless group by (namespace, job, hub) (processhub:worker_members > 0)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Hub {{ $labels.hub }} has no running worker that Prometheus can scrape."
+          description: >-
+            Start the application, or repair the scrape. This alert ends after a day, even if no worker has returned.
       - alert: ProcessHubNoQuorum
-        expr: processhub_quorum == 0
-        for: 1m
+        # Offsets and ranges in these rules exclude the brief conditions of a deployment.
+        expr: processhub_quorum == 0 and processhub_quorum offset 30s == 0
+        for: 30s
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no quorum in hub {{ $labels.hub }} and is running no children."
           description: >-
-            Check the database, the network and the other members. See docs/production/operations.md#no-quorum
+            Check the database, the network and the other members. A call-only instance has no quorum if it reaches no worker that
+            has one. See docs/production/operations.md#no-quorum
       - alert: ProcessHubSplit
-        # Fires if any member sees fewer members than Prometheus does, however many sides the partition has.
-        expr: count by (job, hub) (processhub_members > 0) > min by (job, hub) (processhub_members > 0)
-        for: 2m
+        expr: processhub:unseen_workers and min_over_time(processhub:unseen_workers[1m]) > 0
+        for: 1m
         labels: {severity: critical}
         annotations:
           summary: "Some members of hub {{ $labels.hub }} cannot reach each other."
@@ -23,13 +50,13 @@ groups:
       - alert: ProcessHubNextLossStopsAll
         # The hub has just enough members for a quorum. Hubs with a database arbiter are excluded: they can continue with fewer.
         expr: >
-          max by (job, hub) (
-            processhub_members <= processhub_members_required
+          max by (namespace, job, hub) (
+            max_over_time(processhub:worker_members[4m]) <= processhub_members_required
             and processhub_members_required > 1
             and processhub_quorum == 1
             unless processhub_arbiter >= 0
           )
-        for: 5m
+        for: 1m
         labels: {severity: critical}
         annotations:
           summary: "Hub {{ $labels.hub }} has {{ $value }} members. Losing one more will stop all children."
@@ -46,26 +73,33 @@ groups:
             Bring the database back, and do not restart members. Children stop when a member is lost or the outage timeout
             elapses. See docs/production/database-failures.md#database-outages-and-copies
       - alert: ProcessHubChildrenDown
-        expr: >
-          max by (job, hub) (processhub_registry_pending) > 0
-          or sum by (job, hub) (processhub_children{state=~"starting|restarting|failed"}) > 0
-          or sum by (job, hub) (processhub_children_stalled{step=~"owner|registry|grant"}) > 0
-        for: 5m
+        expr: processhub:children_down and min_over_time(processhub:children_down[1m]) > 0
+        for: 4m
         labels: {severity: warning}
         annotations:
           summary: "Some children of hub {{ $labels.hub }} have been down for 5 minutes."
           description: >-
             Children or replicas have no eligible member, or are stalled, parked or restarting. See
             docs/production/operations.md#a-stalled-child
+      - alert: ProcessHubChildrenFailing
+        # ProcessHubChildrenDown misses a child that runs for a while between its failures.
+        expr: sum by (namespace, job, hub, type) (increase(processhub_child_restarts_total[5m])) > 2
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Children of type {{ $labels.type }} in hub {{ $labels.hub }} have kept restarting for 10 minutes."
+          description: >-
+            The log shows their errors. Raise the threshold if such restarts are normal, as with many connections that their
+            upstream closes periodically.
       - alert: ProcessHubChildParked
-        expr: sum by (job, hub, type) (processhub_children{state="failed"}) > 0
+        expr: sum by (namespace, job, hub, type) (processhub_children{state="failed"}) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} children of type {{ $labels.type }} are parked after repeated failures, or quarantined."
           description: >-
             Fix the cause, and restart the children. See docs/production/operations.md#a-parked-child
       - alert: ProcessHubChildStuck
-        expr: sum by (job, hub, type) (processhub_children{state="stuck"}) > 0
+        expr: sum by (namespace, job, hub, type) (processhub_children{state="stuck"}) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -76,9 +110,9 @@ groups:
         # Any failed handover fires the alert, because an oversized state is rejected every time its child migrates.
         # Checkpoints must fail in two consecutive windows, because a single failure is normal when a member is lost.
         expr: >
-          sum by (job, hub) (increase(processhub_handover_total{outcome!="delivered"}[10m])) > 0
-          or sum by (job, hub) (increase(processhub_checkpoints_total{outcome!="written"}[5m])) > 0
-          and sum by (job, hub) (increase(processhub_checkpoints_total{outcome!="written"}[5m] offset 5m)) > 0
+          sum by (namespace, job, hub) (increase(processhub_handover_total{outcome!="delivered"}[10m])) > 0
+          or sum by (namespace, job, hub) (increase(processhub_checkpoints_total{outcome!="written"}[5m])) > 0
+          and sum by (namespace, job, hub) (increase(processhub_checkpoints_total{outcome!="written"}[5m] offset 5m)) > 0
         labels: {severity: warning}
         annotations:
           summary: "State checkpoints or handovers are failing in hub {{ $labels.hub }}."
@@ -104,7 +138,7 @@ groups:
           description: >-
             Check the load on the database, and processhub.durability.connections.
       - alert: ProcessHubAlarmsOverdue
-        expr: max by (job, hub) (processhub_alarms_overdue_seconds) > 60
+        expr: max by (namespace, job, hub) (processhub_alarms_overdue_seconds) > 60
         for: 3m
         labels: {severity: warning}
         annotations:
@@ -112,7 +146,7 @@ groups:
           description: >-
             If the store is healthy, alarms fall due faster than they complete. Raise processhub.max-concurrent-alarms.
       - alert: ProcessHubAlarmsFailing
-        expr: max by (job, hub) (processhub_alarms_failing) > 0
+        expr: max by (namespace, job, hub) (processhub_alarms_failing) > 0
         for: 3m
         labels: {severity: warning}
         annotations:
@@ -121,7 +155,7 @@ groups:
             onAlarm keeps throwing, or the entities cannot be activated. The logs show the exception.
       - alert: ProcessHubMessagesOverdue
         # Every member reports the messages of the whole hub, so the values must not be added up.
-        expr: max by (job, hub) (processhub_messages_overdue_seconds) > 60
+        expr: max by (namespace, job, hub) (processhub_messages_overdue_seconds unless processhub_call_only == 1) > 60
         for: 3m
         labels: {severity: warning}
         annotations:
@@ -130,21 +164,21 @@ groups:
             A message could have started and has not. Look for the causes READY and RECEIVER in the endpoint's
             messages?state=pending, and for the health detail noProgress.
       - alert: ProcessHubDeadLetters
-        expr: max by (job, hub) (processhub_messages_dead) > 0
+        expr: max by (namespace, job, hub) (processhub_messages_dead unless processhub_call_only == 1) > 0
         labels: {severity: warning}
         annotations:
           summary: "Dead letters in hub {{ $labels.hub }}: {{ $value }}."
           description: >-
             Retry or discard them. See docs/production/operations.md#dead-letters
       - alert: ProcessHubStateLost
-        expr: sum by (job, hub) (increase(processhub_state_lost_total[15m])) > 0
+        expr: sum by (namespace, job, hub) (increase(processhub_state_lost_total[15m])) > 0
         labels: {severity: warning}
         annotations:
           summary: "Children of hub {{ $labels.hub }} have lost stored state."
           description: >-
             The members' logs report the loss. See docs/production/guarantees.md
       - alert: ProcessHubScheduleOverdue
-        expr: max by (job, hub, schedule) (processhub_schedule_overdue_seconds) > 300
+        expr: max by (namespace, job, hub, schedule) (processhub_schedule_overdue_seconds) > 300
         labels: {severity: warning}
         annotations:
           summary: "The next run of schedule {{ $labels.schedule }} is more than 5 minutes late."
@@ -154,7 +188,7 @@ groups:
       - alert: ProcessHubScheduleFailed
         # increase() misses a run that a new member has recorded before its first scrape.
         expr: >
-          sum by (job, hub, schedule) (
+          sum by (namespace, job, hub, schedule) (
             increase(processhub_schedule_runs_seconds_count{outcome="failed"}[15m]) > 0
             or processhub_schedule_runs_seconds_count{outcome="failed"} > 0
             unless processhub_schedule_runs_seconds_count offset 15m
@@ -166,7 +200,7 @@ groups:
             The run is not retried. The log shows the exception. If necessary, fix the cause and trigger another run.
       - alert: ProcessHubScheduleInterrupted
         expr: >
-          sum by (job, hub, schedule) (
+          sum by (namespace, job, hub, schedule) (
             increase(processhub_schedule_runs_seconds_count{outcome="interrupted"}[15m]) > 0
             or processhub_schedule_runs_seconds_count{outcome="interrupted"} > 0
             unless processhub_schedule_runs_seconds_count offset 15m
@@ -185,8 +219,8 @@ groups:
           description: >-
             Replace it, or lower this threshold if your certificates are valid for only days. See docs/production/security.md
       - alert: ProcessHubSlow
-        expr: processhub_loop_lag_seconds > 0.3
-        for: 5m
+        expr: processhub_loop_lag_seconds > 0.3 and processhub_loop_lag_seconds offset 2m > 0.3
+        for: 3m
         labels: {severity: warning}
         annotations:
           summary: "The event loop of hub {{ $labels.hub }} on {{ $labels.instance }} is lagging."

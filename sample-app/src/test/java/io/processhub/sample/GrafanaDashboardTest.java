@@ -35,16 +35,17 @@ class GrafanaDashboardTest extends OneMemberTest {
     private static final Pattern LABEL = Pattern.compile("([a-z_]+)(?:=|!=)\"");
 
     /** Labels that Prometheus adds when scraping. */
-    private static final Set<String> OF_PROMETHEUS = Set.of("instance", "job");
+    private static final Set<String> OF_PROMETHEUS = Set.of("instance", "job", "namespace");
 
     private static final Pattern GROUPED = Pattern.compile("by \\(([a-z_, ]+)\\)");
 
-    private static final Pattern ALERT = Pattern.compile("^ +expr: ([^#]+?)\n +(?:for|labels):", Pattern.MULTILINE);
+    private static final Pattern ALERT = Pattern.compile("^ +expr: ([^#]+?)\n +(?:for|labels|- record|- alert):",
+            Pattern.MULTILINE);
 
     private final String alerts = Files.readString(Path.of("..", "docs", "deploy", "alerts.yaml"));
 
     private final JsonNode dashboard = new JsonMapper()
-        .readTree(Files.readString(Path.of("..", "docs", "grafana-dashboard.json")));
+        .readTree(Files.readString(Path.of("..", "docs", "deploy", "grafana-dashboard.json")));
 
     GrafanaDashboardTest() throws IOException {
     }
@@ -58,7 +59,8 @@ class GrafanaDashboardTest extends OneMemberTest {
         await().untilAsserted(() -> {
             String scrape = this.api.get("/actuator/prometheus").text();
             assertThat(found(scrape, METRIC)).containsAll(named(METRIC)).hasSizeGreaterThan(12);
-            assertThat(found(scrape, LABEL)).containsAll(named(LABEL)).containsAll(groups());
+            assertThat(Stream.concat(found(scrape, LABEL).stream(), OF_PROMETHEUS.stream())).containsAll(named(LABEL))
+                .containsAll(groups());
         });
         assertThat(named(METRIC)).hasSizeGreaterThan(12);
         assertThat(groups()).contains("type", "state");
@@ -83,11 +85,9 @@ class GrafanaDashboardTest extends OneMemberTest {
     }
 
     private Set<String> groups() {
-        Set<String> labels = expressions().flatMap((expression) -> GROUPED.matcher(expression).results())
+        return expressions().flatMap((expression) -> GROUPED.matcher(expression).results())
             .flatMap((match) -> Stream.of(match.group(1).split(", ")))
             .collect(Collectors.toCollection(TreeSet::new));
-        labels.removeAll(OF_PROMETHEUS);
-        return labels;
     }
 
     private static Set<String> found(String text, Pattern pattern) {

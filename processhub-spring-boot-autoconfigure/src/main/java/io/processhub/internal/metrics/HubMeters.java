@@ -138,6 +138,10 @@ public final class HubMeters implements MeterBinder {
     private void bindCluster(Meters meters) {
         meters.gauge("processhub.members", (hub) -> hub.members().size(),
                 "Members visible to this member, including itself");
+        Gauge.builder("processhub.call.only", this.hub, (hub) -> hub.isCallOnly() ? 1 : 0)
+            .description("1 if this member only calls, 0 if it is a worker")
+            .tags(meters.tags())
+            .register(meters.registry());
         meters.gauge("processhub.members.required", (hub) -> hub.quorum().required(),
                 "Voters required for a quorum; 0 if no quorum is required");
         meters.gauge("processhub.quorum", (hub) -> (hub.isAlive() && hub.quorum().held()) ? 1 : 0,
