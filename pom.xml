@@ -329,6 +329,13 @@
         <module>benchmarks</module>
       </modules>
     </profile>
+    <!-- Activated by ".ci/long platforms". -->
+    <profile>
+      <id>platforms</id>
+      <modules>
+        <module>platform-tests</module>
+      </modules>
+    </profile>
     <!-- The oldest supported Spring Boot, with the Hazelcast version that it manages. -->
     <profile>
       <id>boot-4.1</id>

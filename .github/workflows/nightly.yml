@@ -13,5 +13,5 @@ jobs:
     uses: ./.github/workflows/parts.yml
     with:
       script: long
-      parts: '["simulation", "generated", "cluster", "data", "load", "applications", "slow-members", "faults", "soak"]'
+      parts: '["simulation", "generated", "cluster", "data", "load", "applications", "platforms", "slow-members", "faults", "soak"]'
       timeout: 90

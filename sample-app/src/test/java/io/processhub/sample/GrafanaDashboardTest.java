@@ -57,6 +57,8 @@ class GrafanaDashboardTest extends OneMemberTest {
         await().until(() -> this.target.calls().children().contains("stopped"));
         assertThat(this.api.delete("/monitors/stopped").status()).isEqualTo(204);
         await().untilAsserted(() -> {
+            // The meters of calls exist only after the first call.
+            assertThat(this.api.get("/monitors/measured").status()).isEqualTo(200);
             String scrape = this.api.get("/actuator/prometheus").text();
             assertThat(found(scrape, METRIC)).containsAll(named(METRIC)).hasSizeGreaterThan(12);
             assertThat(Stream.concat(found(scrape, LABEL).stream(), OF_PROMETHEUS.stream())).containsAll(named(LABEL))

@@ -14,13 +14,13 @@ import java.util.stream.Collectors;
  * are dropped at the receiver, as a firewall would drop them, so the sender's operating
  * system does not notice.
  */
-final class Links {
+public final class Links {
 
     private static final Pattern COUNT = Pattern.compile("packets \\d+|\\d+ pkt");
 
     private final Net net;
 
-    Links(Net net) {
+    public Links(Net net) {
         this.net = net;
     }
 
@@ -71,7 +71,7 @@ final class Links {
     }
 
     /** Drop all packets between a member and the others. */
-    void isolate(int member) throws IOException {
+    public void isolate(int member) throws IOException {
         List<Integer> others = this.net.members().filter((other) -> other != member).boxed().toList();
         cut(Route.between(List.of(List.of(member), others)), BlockMode.DROP);
     }
@@ -122,7 +122,7 @@ final class Links {
     }
 
     /** Remove all faults. */
-    void heal() throws IOException {
+    public void heal() throws IOException {
         rules((member) -> "");
         Shell.run(this.net.members()
             .mapToObj(

@@ -20,7 +20,7 @@ import io.processhub.support.Prerequisites;
  * The network is removed when it is closed or when the JVM exits. If the JVM is killed,
  * the next run removes the leftovers.
  */
-final class Net implements AutoCloseable {
+public final class Net implements AutoCloseable {
 
     private static final String PREFIX = "ph";
 
@@ -33,7 +33,7 @@ final class Net implements AutoCloseable {
     private final Thread atExit = new Thread(this::remove);
 
     /** Create the network, or skip the test if namespaces cannot be created. */
-    static Net createOrSkip(int members) {
+    public static Net createOrSkip(int members) {
         try {
             return new Net(members);
         }
@@ -86,22 +86,22 @@ final class Net implements AutoCloseable {
      * Return the command prefix that runs a program in a member's namespace. {@code ip
      * netns exec} would remount {@code /sys}, which hides a CPU limit from the JVM.
      */
-    List<String> launcher(int member) {
+    public List<String> launcher(int member) {
         return List.of("nsenter", "--net=/var/run/netns/" + namespace(member));
     }
 
     /** Return the address at which other members reach the member. */
-    static String address(int member) {
+    public static String address(int member) {
         return "10.77.0." + member;
     }
 
     /** Return the address at which this JVM reaches the member. */
-    String controlAddress(int member) {
+    public String controlAddress(int member) {
         return this.control + member;
     }
 
     /** Return the address at which members reach this JVM. */
-    InetAddress here() throws IOException {
+    public InetAddress here() throws IOException {
         return InetAddress.getByName(this.control + "254");
     }
 

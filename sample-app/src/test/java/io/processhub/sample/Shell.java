@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Runs shell scripts. */
-final class Shell {
+public final class Shell {
 
     private Shell() {
     }
@@ -15,7 +15,7 @@ final class Shell {
      * Run a script and return its output.
      * @throws IOException if a command fails; the message includes the output
      */
-    static String run(List<String> lines) throws IOException {
+    public static String run(List<String> lines) throws IOException {
         Process shell = new ProcessBuilder("sh", "-e", "-s").redirectErrorStream(true).start();
         try (OutputStream input = shell.getOutputStream()) {
             input.write(String.join("\n", lines).concat("\n").getBytes(StandardCharsets.UTF_8));
