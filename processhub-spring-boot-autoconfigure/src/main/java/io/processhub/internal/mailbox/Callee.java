@@ -86,7 +86,8 @@ public final class Callee {
                 identity, this.owner.transactionOwner());
         identity.swapWork(piece.handle());
         switch (work) {
-            case Invocation call -> new CallExecution(call, this, child, piece).run();
+            case IncomingCall call -> new CallExecution(call, this, child, piece).run();
+            case MessageAttempt attempt -> new MessageExecution(attempt, this, child, piece).run();
             case LocalTask task -> new TaskExecution(task, this, child, piece).run();
         }
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Runs one piece of a mailbox's work through the chain, on a thread of its own. */
-abstract sealed class MailboxExecution extends Execution permits CallExecution, TaskExecution {
+abstract sealed class MailboxExecution extends Execution permits InvocationExecution, TaskExecution {
 
     private static final Logger log = EscapingLogger.of(ChildMailbox.class);
 
@@ -105,10 +105,12 @@ abstract sealed class MailboxExecution extends Execution permits CallExecution, 
     private void abort(Throwable ex) {
         this.failure = ex;
         log.error("Failed to complete a call to child {}; continuing with the next call.", this.work.key(), ex);
-        if (this.work instanceof MessageAttempt attempt) {
-            attempt.end(MessageAttempt.Verdict.INTERRUPTED, "");
-        }
+        aborted();
         Optional.ofNullable(UnitOfWork.current()).ifPresent(UnitOfWork::end);
+    }
+
+    /** Called when one of the hub's own steps has thrown an exception. */
+    void aborted() {
     }
 
     /** Invoke the application's code. */
