@@ -32,7 +32,8 @@ final class CallerTransaction implements TransactionSynchronization {
      */
     private static final Size MAX_NOTIFIED = Size.of("CallerTransaction.MAX_NOTIFIED", 1000);
 
-    private final Map<Object, MessageCommits.Notice> notices = new LinkedHashMap<>();
+    /** When the first message for each addressee became ready. */
+    private final Map<MessageCommits.Addressee, Long> notices = new LinkedHashMap<>();
 
     private final Withdrawals withdrawals = new Withdrawals();
 
@@ -64,8 +65,7 @@ final class CallerTransaction implements TransactionSynchronization {
         transaction.withdrawals.addFor(change);
         if (change instanceof MessageChange.Send(StoredMessage message) && message.dueAt() <= message.sentAt()
                 && transaction.notices.size() < MAX_NOTIFIED.get()) {
-            MessageCommits.Notice notice = commits.noticeOf(message);
-            transaction.notices.putIfAbsent(notice.subject(), notice);
+            transaction.notices.putIfAbsent(commits.addresseeOf(message), message.readyAt());
         }
     }
 
@@ -141,7 +141,7 @@ final class CallerTransaction implements TransactionSynchronization {
                 this.shared.commitLateChanges();
             }
             this.withdrawals.take().forEach(this.commits.cancellations()::announce);
-            this.notices.values().forEach(this.commits::announce);
+            this.notices.forEach(this.commits::announce);
         }
         else {
             // Closes a connection to a former primary.

@@ -8,7 +8,6 @@ import java.util.stream.Collectors;
 import io.processhub.ChildKey;
 import io.processhub.MessageIncidentEvent;
 import io.processhub.internal.json.ValueJson;
-import io.processhub.internal.message.MessageDelivery.Event;
 import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.StoredGroup;
@@ -51,7 +50,7 @@ public record ErasedMessages(MessageCommits commits, Inboxes inboxes, MessageAtt
         if (changes.isEmpty() || !this.commits.commit(changes)) {
             return 0;
         }
-        this.attempts.count(Event.COMPENSATED).add(compensated.size());
+        this.attempts.count(MessageEvent.COMPENSATED).add(compensated.size());
         compensated.forEach((row) -> report(MessageIncidentEvent.Kind.COMPENSATED, row));
         return (int) changes.stream().filter(MessageChange.Consume.class::isInstance).count();
     }

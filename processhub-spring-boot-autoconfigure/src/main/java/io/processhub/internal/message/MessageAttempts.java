@@ -25,7 +25,6 @@ import io.processhub.internal.mailbox.FailureSummary;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.mailbox.MessageAttempt.Outcome;
 import io.processhub.internal.mailbox.MessageAttempt.Verdict;
-import io.processhub.internal.message.MessageDelivery.Event;
 import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.state.ReceiverSettings;
 import io.processhub.internal.store.MessageChange;
@@ -80,7 +79,7 @@ final class MessageAttempts {
 
     private final RepeatedFailures failures = new RepeatedFailures();
 
-    private final Map<Event, LongAdder> counts = new ConcurrentHashMap<>();
+    private final Map<MessageEvent, LongAdder> counts = new ConcurrentHashMap<>();
 
     private final ReceiverThrottle givenUp = new ReceiverThrottle();
 
@@ -98,7 +97,7 @@ final class MessageAttempts {
         this.inboxes = inboxes;
     }
 
-    LongAdder count(Event event) {
+    LongAdder count(MessageEvent event) {
         return this.counts.computeIfAbsent(event, (_) -> new LongAdder());
     }
 
@@ -180,7 +179,7 @@ final class MessageAttempts {
         this.activity.advanced(message.receiver());
         int attempts = message.attempts() + 1;
         if (outcome.verdict() == Verdict.DONE) {
-            count(Event.DELIVERED).increment();
+            count(MessageEvent.DELIVERED).increment();
             return true;
         }
         if (outcome.verdict() == Verdict.UNSUPPORTED) {
@@ -190,7 +189,7 @@ final class MessageAttempts {
         }
         MessagePostponedException postponed = outcome.postponement();
         if (postponed != null) {
-            count(Event.POSTPONED).increment();
+            count(MessageEvent.POSTPONED).increment();
             Duration delay = DeliveryRules.delayOf(postponed);
             this.inboxes.pauses()
                 .postpone(message, this.inboxes.typeOf(message.receiver()), postponed.extent(),
@@ -204,7 +203,7 @@ final class MessageAttempts {
         ReceiverSettings.Retries retries = this.settings.retriesOf(this.inboxes.typeOf(message.receiver()));
         if ((outcome.verdict() == Verdict.FAILED || outcome.verdict() == Verdict.NO_RECEIVER)
                 && attempts < retries.maxAttempts()) {
-            count(Event.RETRIED).increment();
+            count(MessageEvent.RETRIED).increment();
             return retry(message, retries.delay(attempts), attempts, outcome);
         }
         giveUp(message, outcome);
@@ -278,7 +277,7 @@ final class MessageAttempts {
     }
 
     private void reportGivingUp(StoredMessage message, String cause, boolean compensated) {
-        count(compensated ? Event.COMPENSATED : Event.DEAD).increment();
+        count(compensated ? MessageEvent.COMPENSATED : MessageEvent.DEAD).increment();
         String format = compensated
                 ? "The hub has given up a message to child {}, and has sent its onFailure message: {}"
                 : "A message to child {} has become a dead letter. Retry or discard it in the dashboard or at the processhub endpoint: {}";

@@ -9,7 +9,6 @@ import io.processhub.ChildKey;
 import io.processhub.HubMessage;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.entity.DueWork;
-import io.processhub.internal.message.limit.Flow;
 import io.processhub.internal.message.limit.MessageLimits;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.runtime.Job;
@@ -112,7 +111,7 @@ final class MessageCommits implements MessageOutbox {
             this.cancellations.committed(change);
             if (change instanceof MessageChange.Send(StoredMessage message)
                     && message.status() == StoredMessage.Status.PENDING && message.dueAt() <= this.inboxes.now()) {
-                announce(noticeOf(message));
+                announce(addresseeOf(message), message.readyAt());
             }
         }
     }
@@ -121,33 +120,24 @@ final class MessageCommits implements MessageOutbox {
         return message.in(this.inboxes.store().laneOf(this.inboxes.typeOf(message.receiver()), priority, group));
     }
 
-    /**
-     * What to announce after the commit of a due message.
-     *
-     * @param subject the receiver, or the {@link Flow} if that has a limit
-     */
-    record Notice(Object subject, long time) {
-    }
-
-    Notice noticeOf(StoredMessage message) {
+    Addressee addresseeOf(StoredMessage message) {
         String type = this.inboxes.typeOf(message.receiver());
-        return new Notice((this.limits.of(type) != null) ? new Flow(type, message.lane()) : message.receiver(),
-                message.readyAt());
+        return (this.limits.of(type) != null) ? new Addressee.Dispatcher(type, message.lane())
+                : new Addressee.Receiver(message.receiver());
     }
 
-    void announce(Notice notice) {
-        if (notice.subject() instanceof Flow(String type, Lane lane)) {
-            this.limits.hint(new LimitMessage.Hint(type, lane.value(), notice.time(), null));
-        }
-        else {
-            this.queue.addFresh((ChildKey) notice.subject());
+    void announce(Addressee addressee, long readyAt) {
+        switch (addressee) {
+            case Addressee.Receiver(ChildKey key) -> this.queue.addFresh(key);
+            case Addressee.Dispatcher(String type, Lane lane) ->
+                this.limits.hint(new LimitMessage.Hint(type, lane.value(), readyAt, null));
         }
     }
 
     /** Record that a message is attempted again at a time. */
     void rescheduled(StoredMessage message, long time) {
-        if (!message.lane().equals(Lane.NONE) && noticeOf(message).subject() instanceof Flow flow) {
-            announce(new Notice(flow, time));
+        if (!message.lane().equals(Lane.NONE) && addresseeOf(message) instanceof Addressee.Dispatcher dispatcher) {
+            announce(dispatcher, time);
         }
         else {
             remind(message.receiver(), time);
@@ -173,6 +163,19 @@ final class MessageCommits implements MessageOutbox {
             }
         });
         return !this.reminders.isEmpty();
+    }
+
+    /** The part that is notified of a due message. */
+    sealed interface Addressee {
+
+        /** A receiver whose type has no limit. */
+        record Receiver(ChildKey key) implements Addressee {
+        }
+
+        /** The dispatcher of a limited type, which selects the receivers in a lane. */
+        record Dispatcher(String type, Lane lane) implements Addressee {
+        }
+
     }
 
 }

@@ -34,7 +34,7 @@ import io.processhub.Role;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.hub.Vitals;
-import io.processhub.internal.message.MessageDelivery;
+import io.processhub.internal.message.MessageEvent;
 import io.processhub.internal.message.MessageStalls;
 import io.processhub.internal.message.MessageWait.Cause;
 import io.processhub.internal.restart.QuarantineMark;
@@ -209,7 +209,7 @@ public final class HubMeters implements MeterBinder {
     }
 
     private void bindMessages(Meters meters) {
-        for (MessageDelivery.Event event : MessageDelivery.Event.values()) {
+        for (MessageEvent event : MessageEvent.values()) {
             meters.with("outcome", name(event))
                 .counter("processhub.messages.attempts", this.hub, (hub) -> hub.messages().count(event).doubleValue(),
                         "Attempts of this member to deliver stored messages");

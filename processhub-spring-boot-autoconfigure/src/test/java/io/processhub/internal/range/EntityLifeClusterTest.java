@@ -37,6 +37,7 @@ import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.map.StateKey;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.message.MessageDelivery;
+import io.processhub.internal.message.MessageEvent;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.runtime.BackgroundWork;
@@ -231,8 +232,7 @@ class EntityLifeClusterTest {
 
             whileListIsBlocked(trial, id, () -> {
                 trial.victim().hub().send(HubMessage.toEntity(TickerApi.class, id, (ticker) -> ticker.deleteSelf()));
-                await().during(Duration.ofSeconds(10))
-                    .until(() -> delivery.count(MessageDelivery.Event.DELIVERED).sum() == 1);
+                await().during(Duration.ofSeconds(10)).until(() -> delivery.count(MessageEvent.DELIVERED).sum() == 1);
             });
             trial.cluster.leave(trial.victim());
 
