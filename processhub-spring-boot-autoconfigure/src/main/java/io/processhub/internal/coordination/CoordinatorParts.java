@@ -58,6 +58,8 @@ final class CoordinatorParts {
 
     final Migration migration;
 
+    final OpenRequests requests;
+
     final Reconciler reconciler;
 
     final ChildScan scan;
@@ -138,10 +140,13 @@ final class CoordinatorParts {
         ClaimDecisions decisions = new ClaimDecisions(member, this.children, calls, strategies, this.roles, claims,
                 promotions, this.migration, this.moveRequests, restored, this.restarts, retryDelay,
                 this.freeClaimDelay);
-        this.reconciler = new Reconciler(member, this.children, this.registry, this.quorum, this.roles, this.restarts,
-                this.lateStarts, this.starts, this.startHandler, this.stops, this.moveRequests, this.migration, claims,
-                promotions, unfit, decisions, this.quarantine, this.pauses,
+        ClaimReconciler localClaims = new ClaimReconciler(member, this.children, calls, this.quorum, this.roles,
+                this.restarts, this.moveRequests, this.migration, claims, promotions, unfit, decisions,
                 new PausedChildren(member, this.children, this.roles, claims, this.migration));
+        this.requests = new OpenRequests(member, this.registry, this.moveRequests, this.stops, this.lateStarts,
+                this.starts, this.startHandler, this.pauses);
+        this.reconciler = new Reconciler(member, this.children, this.registry, this.quorum, this.requests, localClaims,
+                this.quarantine);
         this.scan = new ChildScan(member, this.children, view, strategies, this.quorum.lease(),
                 this.migration::isMoving);
         this.firstLoad = new FirstLoadRetries(member, retryDelay);

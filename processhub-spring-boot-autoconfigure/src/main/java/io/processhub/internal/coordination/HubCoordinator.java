@@ -287,14 +287,7 @@ public final class HubCoordinator {
 
     private void evaluateQuorum() {
         if (this.parts.quorum.status().update()) {
-            this.parts.starts.quorumChanged();
-            if (this.parts.quorum.status().isMissing()) {
-                this.parts.startHandler.quorumLost();
-            }
-            this.member.work().soon(this.parts.stops.keys());
-            this.member.work().soon(this.parts.pauses.keys());
-            this.member.work().soon(this.parts.startHandler.keys());
-            this.member.work().soon(this.parts.lateStarts.keys());
+            this.parts.requests.quorumChanged(this.parts.quorum.status().isMissing());
             this.parts.scan.scanAll();
         }
     }

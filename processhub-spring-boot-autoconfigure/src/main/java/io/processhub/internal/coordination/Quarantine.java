@@ -389,7 +389,7 @@ final class Quarantine {
     }
 
     /**
-     * Allow a suspect to start. {@link Reconciler} first writes the given
+     * Allow a suspect to start. {@link ClaimReconciler} first writes the given
      * {@link QuarantineMark} text to the registry, and then starts the child.
      */
     private void release(LocalChild child, @Nullable String mark) {

@@ -208,7 +208,7 @@ enum Mutant {
     GRANT_RETAINED(RunKind.ENTITIES, "GrantTable", Change.NO, "isPassivated"),
 
     /** Passivation: a member never drops an entity that outlives its tombstone. */
-    ENDED_ENTITY_RETAINED(RunKind.DIVERGING_ENTITIES, "Reconciler", Change.NO, "reconcileUnknown"),
+    ENDED_ENTITY_RETAINED(RunKind.DIVERGING_ENTITIES, "ClaimReconciler", Change.NO, "reconcileUnknown"),
 
     /** Confirmed writes: a reply does not wait for the store. */
     REPLY_NOT_HELD(RunKind.ENTITIES, "StateJournal", Change.NO, "hasStaged"),
