@@ -27,6 +27,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -70,6 +71,26 @@ final class Architecture {
 
     /** The other packages that each package may use. The root package is "". */
     static final Map<String, List<String>> TABLE = table();
+
+    /**
+     * The optional features that the table allows in {@code child} or {@code mailbox}.
+     */
+    private static final List<String> FEATURES = List.of("entity", "handover", "progress");
+
+    /**
+     * Which class in {@code child} or {@code mailbox} uses which class of a feature.
+     * Every child runs through these packages, so do not extend this list.
+     */
+    static final List<String> FEATURE_USES = List.of("ActingClaim -> AlarmBinding", "ActingClaim -> HandoverBinding",
+            "BeanLifecycle -> ChildTimers", "BeanLifecycle -> HandoverBinding", "BeanLifecycle -> Passivation",
+            "Callee -> WorkHandle", "ChildHost -> ChildTimers", "ChildHost -> ProgressBoard",
+            "ChildIdentity -> WorkHandle", "EntityRetirement -> ChildTimers", "EntityRetirement -> EntityMaintenance",
+            "ExecutionState -> ClaimStatus", "Incarnation -> ChildTimers", "Incarnation -> HandoverBinding",
+            "Incarnation -> TimedChild", "Incarnation -> WorkHandle", "IncarnationContext -> HandoverBinding",
+            "IncarnationContext -> ProgressBoard", "IncarnationContext -> WorkHandle",
+            "InvocationExecution -> WorkHandle", "MailboxExecution -> WorkHandle", "MessageExecution -> WorkHandle",
+            "MigrationPause -> HandoverBinding", "MigrationPause -> StatefulBean", "PrewarmedBeans -> HandoverType",
+            "RunningWork -> WorkHandle", "TaskExecution -> WorkHandle");
 
     private static final Map<String, Set<String>> TIME_AND_RANDOMNESS = Map.of("java.lang.System",
             Set.of("currentTimeMillis", "nanoTime", "getLogger", "out", "err"), "java.lang.Math", Set.of("random"),
@@ -191,6 +212,22 @@ final class Architecture {
             .dependOnClassesThat(resideInAPackage(ROOT + "..").and(not(in(upward))))
             .allowEmptyShould(true)
             .as("the package table allows all dependencies of " + packageName(name));
+    }
+
+    /** Return the actual dependencies, in the form of {@link #FEATURE_USES}. */
+    static List<String> featureUses(JavaClasses classes) {
+        return classes.that(in(List.of("child", "mailbox")))
+            .stream()
+            .flatMap((type) -> type.getDirectDependenciesFromSelf().stream())
+            .filter((use) -> in(FEATURES).test(use.getTargetClass()))
+            .map((use) -> outerName(use.getOriginClass()) + " -> " + outerName(use.getTargetClass()))
+            .distinct()
+            .sorted()
+            .toList();
+    }
+
+    private static String outerName(JavaClass type) {
+        return type.getEnclosingClass().map(Architecture::outerName).orElse(type.getSimpleName());
     }
 
     static ArchRule noCycles() {

@@ -61,6 +61,11 @@ class ArchitectureTest {
         Architecture.dependenciesOf(name).check(CLASSES);
     }
 
+    @Test
+    void childAndMailboxUseNoFurtherFeatures() {
+        assertThat(Architecture.featureUses(CLASSES)).hasSameElementsAs(Architecture.FEATURE_USES);
+    }
+
     static Set<String> packages() {
         return Architecture.TABLE.keySet();
     }

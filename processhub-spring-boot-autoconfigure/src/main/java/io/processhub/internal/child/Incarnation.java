@@ -6,27 +6,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-import io.processhub.AlarmListener;
-import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
-import io.processhub.ChildLifecycle;
 import io.processhub.ChildProgress;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
-import io.processhub.Handover;
 import io.processhub.Role;
 import io.processhub.RoleAware;
 import io.processhub.internal.chain.CodeOwner;
 import io.processhub.internal.chain.Execution;
 import io.processhub.internal.chain.Kind;
-import io.processhub.internal.entity.EntityMaintenance;
-import io.processhub.internal.entity.Passivation;
 import io.processhub.internal.entity.TimedChild;
-import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogText;
@@ -34,7 +26,6 @@ import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.ChildObserver;
-import io.processhub.internal.mailbox.HubCommand;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.mailbox.LocalTask;
 import io.processhub.internal.mailbox.MailboxOwner;
@@ -47,11 +38,8 @@ import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.state.ChildState;
-import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.time.Time;
-import io.processhub.internal.transaction.Attempts;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.transaction.UnitOfWork;
@@ -65,16 +53,14 @@ import org.slf4j.Logger;
  * One execution of a child on this member, from the creation of its bean until the child
  * ends. Each restart or migration creates a new incarnation. The methods that control an
  * incarnation may be called from any thread and do not block.
+ * <p>
+ * This class owns the main thread and the mailbox. {@link BeanLifecycle} connects the
+ * bean to the hub's features, {@link MigrationPause} handles a move, and
+ * {@link EntityRetirement} handles a deletion or a failed activation.
  */
 public final class Incarnation implements TimedChild, MailboxOwner {
 
     private static final Logger log = EscapingLogger.of(Incarnation.class);
-
-    /**
-     * How long an entity that cannot be activated waits for the call that requested the
-     * activation.
-     */
-    private static final Duration FIRST_CALL = Duration.ofMillis(200);
 
     /**
      * The original start request. Its epoch and incarnation number identify this object
@@ -114,15 +100,14 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     private volatile @Nullable Runnable unsubscribe;
 
-    private volatile boolean failedToActivate;
-
     /** When the bean began to run, in milliseconds since 1970, or 0 until then. */
     private volatile long runningSince;
 
     /** When the running bean received its current role, in {@link Time#nanos()}. */
     private volatile long roleSince;
 
-    private volatile @Nullable CompletableFuture<Boolean> deletion;
+    /** Created on first use, so that it costs a running child no memory. */
+    private volatile @Nullable EntityRetirement retirement;
 
     /** The bean, once it has received its state. */
     private volatile ChildTypes.@Nullable Instance initialized;
@@ -144,7 +129,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         String name = name();
         this.executionState = new ExecutionState(host.lease(), threads(name).newThread(() -> runMainThread(null)),
                 this::restart);
-        this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied, () -> retire(true));
+        this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied,
+                () -> retirement().retire(true));
         this.context = new IncarnationContext(start, this.executionState, this.acting, this.work,
                 host.outputs().progress(), this::onContextUsed);
         this.gate = new ReplyGate(() -> claim().state(), host.checkpoints().entities().clock(),
@@ -269,25 +255,35 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     @Override
     public void maintain(IncomingCall call) {
-        new EntityMaintenance(this.host.checkpoints().settings(), this.host.types()).execute(call, state(),
-                this.acting.loader(), this::retire);
+        retirement().maintain(call);
     }
 
     /** Return the idle timeout if this is an entity, otherwise null. */
-    private @Nullable Duration idleTimeout() {
+    @Nullable Duration idleTimeout() {
         return ChildTraits.of(key()).startsOnDemand() ? this.host.types().idleTimeout(this.start.spec().type()) : null;
     }
 
-    /**
-     * End an entity whose state has been deleted or replaced. The bean's fields are
-     * outdated, so it must not serve another call.
-     */
-    private void retire(boolean deleted) {
-        if (deleted) {
-            this.deletion = this.host.supervisor().deletions().deleted(key());
+    synchronized EntityRetirement retirement() {
+        if (this.retirement == null) {
+            this.retirement = new EntityRetirement(this);
         }
-        this.mailbox.close();
-        complete();
+        return this.retirement;
+    }
+
+    @Override
+    public void reply(MailboxWork work, CallResult result) {
+        EntityRetirement retiring = this.retirement;
+        if (retiring != null) {
+            retiring.reply(work, result);
+        }
+        else {
+            work.reply(result);
+        }
+    }
+
+    boolean hasFailedToActivate() {
+        EntityRetirement retiring = this.retirement;
+        return retiring != null && retiring.hasFailedToActivate();
     }
 
     /**
@@ -431,6 +427,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      */
     void offerState() {
         this.offersState = true;
+    }
+
+    boolean offersState() {
+        return this.offersState;
     }
 
     public synchronized MigrationPause freezing() {
@@ -584,34 +584,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     private void prepare(ChildTypes.Instance instance) throws Exception {
-        instance.begin(this.context);
-        instance.attach(this);
-        this.acting.begin(instance);
-        ChildState loaded = this.acting.loader().loaded();
-        if (loaded != null && this.host.supervisor().deletions().wasDeletedElsewhere(key(), loaded)) {
-            loaded.setAccess(ChildState.Access.CLOSED);
-            retire(true);
+        if (!new BeanLifecycle(this, this.host).initialize(instance)) {
             return;
-        }
-        if (instance.state() != null) {
-            UnitOfWork.setMainThreadOf(this::state);
-        }
-        if (instance.state() != null || state().database() != null
-                && !(instance.bean() instanceof Handover<?> || instance.bean() instanceof AlarmListener)) {
-            Attempts.observe(instance.bean());
-        }
-        if (!instance.hasRun() && instance.bean() instanceof ChildLifecycle lifecycle) {
-            lifecycle.onActivate();
-        }
-        Duration idleTimeout = idleTimeout();
-        if (!instance.hasRun() && state() instanceof HandoverBinding handover) {
-            handover.recordInitial();
-        }
-        if (idleTimeout != null) {
-            this.host.timers().addEntity(this, new Passivation(this, this.gate, idleTimeout));
-        }
-        if (instance.bean() instanceof AlarmListener) {
-            this.host.timers().addAlarm(this);
         }
         this.roleSince = Time.nanos();
         this.runningSince = Time.now().toEpochMilli();
@@ -640,39 +614,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         UnitOfWork.setMainThreadOf(null);
         this.roles.end();
         this.mailbox.end(this.context.spec().shutdown());
-        // Send the state to the child's other copy for merging. Without a quorum
-        // strategy, do so also when a newer claim has replaced this one, because this
-        // bean may hold changes that the other copy has never seen.
-        if (state() instanceof HandoverBinding handover
-                && (this.offersState || handover.state().isSuperseded() && !this.host.lease().isRequired())) {
-            handover.offer(this.host.outputs().stateOffers());
-        }
-        boolean entity = idleTimeout() != null;
-        if (entity && this.initialized != null && !(reason instanceof ExitReason.Completed)
-                && state() instanceof HandoverBinding handover) {
-            guarded("exportState", handover::export);
-        }
-        this.acting.end();
-        ChildState loaded = this.acting.loader().loaded();
-        if (reason instanceof ExitReason.Stopped && loaded != null && loaded.isStored()) {
-            this.host.supervisor().deletions().stoppedWithState(key());
-        }
-        if (entity && reason instanceof ExitReason.Completed && loaded != null) {
-            guarded("the removal of its empty entry",
-                    () -> loaded.removeIfEmpty(this.host.types().stateType(type()) != null).join());
-        }
-        else if (ChildTraits.of(key()).startsOnDemand() && (this.offersState || this.executionState.mayBeFenced())) {
-            // The other members may have erased the entity before its row was opened.
-            this.acting.loader().removeEmptyRow();
-        }
-        if (instance != null && this.initialized != null && !instance.hasRun()
-                && instance.bean() instanceof ChildLifecycle lifecycle) {
-            guarded("onDeactivate", lifecycle::onDeactivate);
-        }
+        BeanLifecycle lifecycle = new BeanLifecycle(this, this.host);
+        lifecycle.closeState(reason, this.initialized != null, this.executionState);
         if (instance != null) {
-            try (Execution _ = enter(Kind.LIFECYCLE, "its destroy methods")) {
-                PrewarmedBeans.destroy(key(), instance);
-            }
+            lifecycle.destroy(instance, this.initialized != null);
         }
     }
 
@@ -740,112 +685,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             return new ExitReason.Stopped();
         }
         if (thrown != null && idleTimeout() != null) {
-            return activationFailed(thrown);
+            return retirement().activationFailed(thrown);
         }
         return (thrown != null) ? failed(thrown) : new ExitReason.Completed();
-    }
-
-    private void guarded(String step, AutoCloseable action) {
-        try (Execution _ = enter(Kind.LIFECYCLE, step)) {
-            action.close();
-        }
-        catch (Exception | Error ex) {
-            if (isFirstFailure("failed in " + step + " while they were ending", ex)) {
-                log.warn("Child {} failed in {} while it was ending.", key(), step, ex);
-            }
-        }
-    }
-
-    /**
-     * Fail the queued calls of an entity that could not be activated. The entity is not
-     * restarted, because its next call or its alarm activates it again.
-     */
-    private ExitReason activationFailed(Throwable ex) {
-        if (isFirstFailure("could not be activated", ex)) {
-            log.warn("Entity {} could not be activated; its waiting calls fail", key(), ex);
-        }
-        this.host.timers()
-            .failedActivation()
-            .record("Entity " + key()
-                    + " could not be activated. The log and the dashboard's Entities view show the cause.");
-        this.acting.discardBean();
-        state().recordError("activation", ex);
-        this.failedToActivate = true;
-        List<MailboxWork> calls = this.mailbox.closeAfterFirstCall(FIRST_CALL);
-        for (int i = 0; i < calls.size(); i++) {
-            MailboxWork call = calls.get(i);
-            if (call instanceof IncomingCall request && !request.isExpired() && repair(request)) {
-                this.mailbox.giveBack(calls.subList(i + 1, calls.size()));
-                break;
-            }
-            if (call instanceof LocalTask task) {
-                task.drop();
-            }
-            else {
-                call.reply(CallResult.Failed.notExecuted(ChildCallException.Reason.CHILD_STOPPED,
-                        "the call was not executed, because the entity could not be activated: "
-                                + FailureText.withRoot(ex)));
-            }
-        }
-        return new ExitReason.Completed();
-    }
-
-    /** Execute a call if it needs no bean, and return whether it did. */
-    private boolean repair(IncomingCall call) {
-        switch (call.command()) {
-            case DELETE -> deleteUnread(call);
-            case MAINTAIN -> maintain(call);
-            case null, default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /**
-     * Acknowledge a deletion once a crash cannot bring the entity back. Another call that
-     * has deleted it must not time out, because its own changes are committed, so it
-     * waits for at most half of its remaining time. A message has no caller, and its row
-     * was deleted with the entity, so there is no acknowledgment to delay.
-     */
-    @Override
-    public void reply(MailboxWork work, CallResult result) {
-        CompletableFuture<Boolean> pending = this.deletion;
-        if (pending == null || result instanceof CallResult.Failed || !(work instanceof IncomingCall call)) {
-            work.reply(result);
-        }
-        else if (call.command() == HubCommand.DELETE) {
-            pending.thenAcceptAsync((recorded) -> call.reply(recorded ? result : CallResult.Failed.of(
-                    ChildCallException.Reason.CHILD_STOPPED,
-                    "the deletion was not confirmed, because the entity's range ended on this member or could not record it")),
-                    pending.isDone() ? Runnable::run : Threads.virtual("processhub-confirm")::start);
-        }
-        else {
-            pending.copy()
-                .completeOnTimeout(false, (call.deadline() - Time.nanos()) / 2, TimeUnit.NANOSECONDS)
-                .thenRunAsync(() -> call.reply(result),
-                        pending.isDone() ? Runnable::run : Threads.virtual("processhub-confirm")::start);
-        }
-    }
-
-    /** Return whether this entity could not be activated, and has not been deleted. */
-    boolean hasFailedToActivate() {
-        return this.failedToActivate;
-    }
-
-    private void deleteUnread(IncomingCall call) {
-        try {
-            ChildState unread = this.acting.loader().load(true);
-            unread.stage(StateJournal::delete);
-            unread.confirm();
-            this.failedToActivate = false;
-            this.deletion = this.host.supervisor().deletions().deleted(key());
-            reply(call, new CallResult.Shared(null));
-        }
-        catch (InterruptedException | RuntimeException ex) {
-            call.fail(ChildCallException.Reason.CHILD_STOPPED,
-                    "the deletion was not confirmed: " + FailureText.withRoot(ex));
-        }
     }
 
     private ChildTypes.Instance create() throws Exception {
@@ -862,7 +704,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         }
     }
 
-    private boolean isFirstFailure(String event, Throwable failure) {
+    boolean isFirstFailure(String event, Throwable failure) {
         return this.host.monitor().failures().isFirst(key(), type(), event, failure);
     }
 
