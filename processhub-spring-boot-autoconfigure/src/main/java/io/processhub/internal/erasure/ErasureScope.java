@@ -10,6 +10,7 @@ import io.processhub.internal.message.PauseSet;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.Lane;
+import io.processhub.internal.store.RowKind;
 import io.processhub.internal.store.StoredGroup;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredOrigin;
@@ -58,7 +59,7 @@ public record ErasureScope(ErasureSelector selector) implements ErasureHolds.Sel
 
     /** Return whether a row or its compensation is selected. */
     boolean hasRow(ErasureStore.MessageRow row) {
-        return (row.section() == ErasureStore.Section.PAUSE) ? hasPause(row)
+        return (row.kind() == RowKind.PAUSE) ? hasPause(row)
                 : hasMessage(row.sender(), row.receiver(), row.json()) || hasCompensation(row.compensation());
     }
 
@@ -83,8 +84,7 @@ public record ErasureScope(ErasureSelector selector) implements ErasureHolds.Sel
      * them.
      */
     boolean keepsCompensation(ErasureStore.MessageRow row) {
-        return (row.section() == ErasureStore.Section.PENDING
-                || row.section() == ErasureStore.Section.DEAD && this.selector.group() == null)
+        return (row.kind() == RowKind.PENDING || row.kind() == RowKind.DEAD && this.selector.group() == null)
                 && StoredOrigin.isCompensation(row.json()) && !hasOrigin(row.json()) && !hasEntity(row.receiver());
     }
 

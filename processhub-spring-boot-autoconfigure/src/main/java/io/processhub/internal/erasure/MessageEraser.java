@@ -13,7 +13,7 @@ import io.processhub.ProcessHubException;
 import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.ErasureStore.MessageRow;
-import io.processhub.internal.store.ErasureStore.Section;
+import io.processhub.internal.store.RowKind;
 import io.processhub.internal.store.StoredOrigin;
 import org.jspecify.annotations.Nullable;
 
@@ -63,9 +63,9 @@ final class MessageEraser {
     void countOnly() {
         this.store.searchMessages(this.scope.selector(), (page) -> {
             List<MessageRow> rows = page.stream().filter(this.scope::hasRow).toList();
-            this.pauses += rows.stream().filter((row) -> row.section() == Section.PAUSE).count();
+            this.pauses += rows.stream().filter((row) -> row.kind() == RowKind.PAUSE).count();
             count(rows.stream()
-                .filter((row) -> row.section() != Section.PAUSE && !this.scope.keepsCompensation(row))
+                .filter((row) -> row.kind() != RowKind.PAUSE && !this.scope.keepsCompensation(row))
                 .toList());
         });
     }
@@ -111,7 +111,7 @@ final class MessageEraser {
         List<MessageRow> selected = new ArrayList<>();
         List<MessageRow> compensating = new ArrayList<>();
         for (MessageRow row : page) {
-            if (row.section() == Section.PAUSE) {
+            if (row.kind() == RowKind.PAUSE) {
                 if (this.scope.hasPause(row)) {
                     this.foundPauses.add(row);
                 }
@@ -139,7 +139,7 @@ final class MessageEraser {
         List<MessageRow> canceled = rows.stream()
             .filter((row) -> running.contains(row.id()) && !this.scope.owesCompensation(row)
                     && !this.scope.keepsCompensation(row)
-                    && (row.section() == Section.PENDING || row.section() == Section.DEAD))
+                    && (row.kind() == RowKind.PENDING || row.kind() == RowKind.DEAD))
             .toList();
         if (!canceled.isEmpty()) {
             List<MessageRow> changed = this.store.withdraw(canceled);
@@ -153,13 +153,13 @@ final class MessageEraser {
     private void giveUp(List<MessageRow> rows) {
         boolean group = this.scope.selector().group() != null;
         Predicate<MessageRow> keeps = this.scope::keepsCompensation;
-        Predicate<MessageRow> owes = (row) -> row.section() == Section.PENDING && this.scope.owesCompensation(row);
+        Predicate<MessageRow> owes = (row) -> row.kind() == RowKind.PENDING && this.scope.owesCompensation(row);
         batches(rows, keeps).forEach((batch) -> this.host.messages().detach(batch, group));
         batches(rows, owes).forEach((batch) -> this.messages += this.host.messages().compensate(batch, group));
         List<MessageRow> deleted = this.store.deleteMessages(rows.stream().filter(keeps.or(owes).negate()).toList());
         count(deleted);
         deleted.stream()
-            .filter((row) -> row.section() == Section.PENDING && this.scope.senderStays(row))
+            .filter((row) -> row.kind() == RowKind.PENDING && this.scope.senderStays(row))
             .forEach((row) -> this.host.messages().report(MessageIncidentEvent.Kind.DISCARDED, row));
     }
 
@@ -170,7 +170,7 @@ final class MessageEraser {
     /** The running copy of a started message is counted instead of its name. */
     private void count(List<MessageRow> changed) {
         this.messages += changed.stream()
-            .filter((row) -> row.section() != Section.STARTED && !this.withdrawn.contains(row.id()))
+            .filter((row) -> row.kind() != RowKind.STARTED && !this.withdrawn.contains(row.id()))
             .count();
     }
 

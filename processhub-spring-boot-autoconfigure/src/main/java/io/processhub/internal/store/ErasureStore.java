@@ -89,21 +89,14 @@ public interface ErasureStore {
     /** Delete the idempotency keys of an entity, which can outlast its row. */
     void deleteKeys(ChildKey entity);
 
-    /** The queues of the message table. Their names are stored as hashes. */
-    enum Section {
-
-        PENDING, STARTED, DISCARDED, DEAD, COMPENSATED, PAUSE
-
-    }
-
     /**
      * What identifies a row of the message table, and whom it concerns.
      *
      * @param json the {@link StoredMessage#context() context} of a message, or the
      * content of a pause
      */
-    record MessageRow(Section section, long readyAt, long sequence, String slot, String id, String sender,
-            String receiver, @Nullable String compensation, String json, String method, int attempts) {
+    record MessageRow(RowKind kind, long readyAt, long sequence, String slot, String id, String sender, String receiver,
+            @Nullable String compensation, String json, String method, int attempts) {
     }
 
     /** An entity, and the epoch of its last activation. */

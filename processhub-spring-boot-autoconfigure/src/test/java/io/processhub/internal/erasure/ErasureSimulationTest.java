@@ -40,9 +40,9 @@ import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.ErasureStore.MessageRow;
-import io.processhub.internal.store.ErasureStore.Section;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.RowKind;
 import io.processhub.internal.store.StateRows;
 import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.store.StoredGroup;
@@ -222,14 +222,14 @@ class ErasureSimulationTest {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, methods));
     }
 
-    private record Row(StoredMessage message, Section section) {
+    private record Row(StoredMessage message, RowKind kind) {
 
         boolean isSelected() {
             return "erased".equals(StoredGroup.in(this.message.context()));
         }
 
         MessageRow listed() {
-            return new MessageRow(this.section, 0, 0, this.message.slot(), this.message.id(), this.message.sender(),
+            return new MessageRow(this.kind, 0, 0, this.message.slot(), this.message.id(), this.message.sender(),
                     this.message.call().receiver(), null, this.message.context(), "work()", 0);
         }
 
@@ -346,7 +346,7 @@ class ErasureSimulationTest {
             StoredMessage message = new StoredMessage(id, id, sender,
                     new StoredMessage.Invocation("receiver", "work()", "[]"), null,
                     "{\"" + StoredGroup.ENTRY + "\":\"" + group + "\"}", 1, 0, StoredMessage.Status.PENDING, 0, null);
-            this.rows.put(id, new Row(message, Section.PENDING));
+            this.rows.put(id, new Row(message, RowKind.PENDING));
         }
 
         private void advance() {
@@ -409,15 +409,12 @@ class ErasureSimulationTest {
             return true;
         }
 
-        /** Read one section at a time, as the search of a large table does. */
+        /** Read one kind at a time, as the search of a large table does. */
         private boolean search(Consumer<List<MessageRow>> action) {
             advance();
-            for (Section section : List.of(Section.DEAD, Section.PENDING, Section.DISCARDED)) {
-                action.accept(this.rows.values()
-                    .stream()
-                    .filter((row) -> row.section() == section)
-                    .map(Row::listed)
-                    .toList());
+            for (RowKind kind : List.of(RowKind.DEAD, RowKind.PENDING, RowKind.DISCARDED)) {
+                action
+                    .accept(this.rows.values().stream().filter((row) -> row.kind() == kind).map(Row::listed).toList());
                 afterRead();
             }
             return true;
@@ -447,7 +444,7 @@ class ErasureSimulationTest {
         }
 
         private void withdraw(String id) {
-            this.rows.computeIfPresent(id, (_, row) -> new Row(row.message(), Section.DISCARDED));
+            this.rows.computeIfPresent(id, (_, row) -> new Row(row.message(), RowKind.DISCARDED));
         }
 
         private void delete(String id) {
@@ -531,7 +528,7 @@ class ErasureSimulationTest {
                 if (this.turn == null) {
                     List<Row> due = Run.this.rows.values()
                         .stream()
-                        .filter((row) -> row.section() == Section.PENDING)
+                        .filter((row) -> row.kind() == RowKind.PENDING)
                         .toList();
                     if (!due.isEmpty()) {
                         this.read = due.get(Run.this.random.nextInt(due.size()));
@@ -555,12 +552,12 @@ class ErasureSimulationTest {
                     .isFalse();
                 StoredMessage message = this.read.message();
                 Row row = Run.this.rows.get(message.id());
-                if (row != null && row.section() != Section.DEAD && succeeded) {
+                if (row != null && row.kind() != RowKind.DEAD && succeeded) {
                     Run.this.rows.remove(message.id());
                     send(StoredGroup.in(message.context()));
                 }
-                else if (row != null && row.section() == Section.PENDING) {
-                    Run.this.rows.put(message.id(), new Row(message, Section.DEAD));
+                else if (row != null && row.kind() == RowKind.PENDING) {
+                    Run.this.rows.put(message.id(), new Row(message, RowKind.DEAD));
                 }
                 endTurn();
             }

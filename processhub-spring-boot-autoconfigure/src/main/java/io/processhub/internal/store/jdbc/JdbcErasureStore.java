@@ -20,6 +20,7 @@ import io.processhub.internal.size.Size;
 import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.KeyOwners;
 import io.processhub.internal.store.RollbackDetector;
+import io.processhub.internal.store.RowKind;
 import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
@@ -114,10 +115,10 @@ final class JdbcErasureStore implements ErasureStore {
     public List<MessageRow> withdraw(List<MessageRow> rows) {
         return change(rows,
                 (dialect) -> new Sql(
-                        "update " + dialect.byPrimaryKey(this.messages) + " set " + WithdrawalRows.DISCARDED_STATUS
+                        "update " + dialect.byPrimaryKey(this.messages) + " set " + RowKindCodec.DISCARDED_STATUS
                                 + ", queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null,"
                                 + " args = '', compensation = null, last_error = null",
-                        this.search.queue(Section.DISCARDED), this.clock.millis()));
+                        this.search.queue(RowKind.DISCARDED), this.clock.millis()));
     }
 
     @Override
@@ -158,7 +159,7 @@ final class JdbcErasureStore implements ErasureStore {
                     .add(" for update skip locked"),
                 (row) -> List.of(row.getString(1), row.getString(2), row.getString(3))));
         return rows.stream()
-            .filter((row) -> locked.contains(List.of(row.slot(), row.id(), this.search.queue(row.section()))))
+            .filter((row) -> locked.contains(List.of(row.slot(), row.id(), this.search.queue(row.kind()))))
             .toList();
     }
 

@@ -18,6 +18,7 @@ import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.PauseStore;
+import io.processhub.internal.store.RowKind;
 import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Status;
@@ -59,7 +60,7 @@ final class JdbcMessageStore implements MessageStore {
         this.writer = new MessageWriter(executor, this.table, this.withdrawals);
         this.listings = new MessageListings(executor, this.table);
         this.cleanup = new MessageCleanup(this.table);
-        this.pauses = new JdbcPauseStore(executor, table, hubId, this.table.pauseQueue());
+        this.pauses = new JdbcPauseStore(executor, table, hubId, this.table.kinds().queue(RowKind.PAUSE));
     }
 
     MessageTable table() {
@@ -161,9 +162,9 @@ final class JdbcMessageStore implements MessageStore {
     @Override
     public List<StoredMessage> findAll(List<String> slots) {
         return query(new Sql(this.table.select() + " where ").in("slot", slots)
-            .add(" and hub_id = ? and status <> ? and concat(queue, '') not in (?, ?) order by seq + 0",
-                    this.table.hubId(), MessageTable.STARTED, this.table.discardedQueue(), this.table.pauseQueue()),
-                MessageTable::read);
+            .add(" and hub_id = ?", this.table.hubId())
+            .add(this.table.kinds().andIsMessage())
+            .add(" order by seq + 0"), MessageTable::read);
     }
 
     @Override
@@ -407,7 +408,7 @@ final class JdbcMessageStore implements MessageStore {
                             .in("slot", part.stream().map(StoredMessage::slot).toList())
                             .add(" and ")
                             .in("id", part.stream().map(StoredMessage::id).toList())
-                            .add(this.table.andInInbox()),
+                            .add(this.table.kinds().andInInbox()),
                         (row) -> readOutline(row).message()));
             }
             return found;

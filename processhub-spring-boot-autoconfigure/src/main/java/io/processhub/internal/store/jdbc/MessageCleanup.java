@@ -12,6 +12,7 @@ import io.processhub.ChildKey;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.size.Size;
+import io.processhub.internal.store.RowKind;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Status;
 import io.processhub.internal.store.jdbc.MessageTable.RowState;
@@ -93,8 +94,8 @@ final class MessageCleanup {
     boolean purge(SqlSession session, long before) throws SQLException {
         String expired = "queue = ? and ready_at < ?";
         int compensated = purge(session, new Sql(expired, this.table.queue(Status.COMPENSATED), before));
-        int discarded = purge(session, new Sql(expired, this.table.discardedQueue(), before));
-        int paused = purge(session, new Sql(expired, this.table.pauseQueue(), before));
+        int discarded = purge(session, new Sql(expired, this.table.kinds().queue(RowKind.DISCARDED), before));
+        int paused = purge(session, new Sql(expired, this.table.kinds().queue(RowKind.PAUSE), before));
         // Behind a long snapshot, each purge would visit all names that it has deleted.
         boolean waits = this.table.longSnapshot() != null
                 && Time.nanos() - this.namesPurgedAt < MAX_PURGE_DELAY.toNanos();
@@ -107,17 +108,17 @@ final class MessageCleanup {
      * may remain.
      */
     boolean purgeHashes(SqlSession session, long upTo) throws SQLException {
-        Sql interrupts = new Sql("queue = ? and ready_at <= ? and status = ?", this.table.discardedQueue(), upTo,
-                WithdrawalRows.INTERRUPT);
+        Sql interrupts = new Sql("queue = ? and ready_at <= ? and status = ?",
+                this.table.kinds().queue(RowKind.DISCARDED), upTo, RowKindCodec.INTERRUPT);
         return purge(session, interrupts) == PURGE_SIZE.get() || purgePositions(session);
     }
 
     private boolean purgePositions(SqlSession session) throws SQLException {
-        int names = purge(session,
-                new Sql("queue = ? and (select id from " + this.table.name()
-                        + " running where running.slot = concat(m.slot, '" + StoredMessage.RUNNING
-                        + "')) is null and (sender <> '' or (select id from " + this.table.name()
-                        + " dead where dead.slot = m.id) is null)", this.table.startedQueue()));
+        int names = purge(session, new Sql(
+                "queue = ? and (select id from " + this.table.name() + " running where running.slot = concat(m.slot, '"
+                        + StoredMessage.RUNNING + "')) is null and (sender <> '' or (select id from "
+                        + this.table.name() + " dead where dead.slot = m.id) is null)",
+                this.table.kinds().queue(RowKind.STARTED)));
         Sql obsolete = this.table.queries(session).obsoleteMarkers(this.table.queue(Status.PENDING));
         int markers = (obsolete == null) ? 0 : purge(session, obsolete);
         if (names < PURGE_SIZE.get() && markers < PURGE_SIZE.get()) {

@@ -77,7 +77,7 @@ final class MessageListings {
                 .add(this.table.pageAfter(session, position[0], position[1], limit));
             if (status == Status.PENDING) {
                 sql = new Sql("(").add(sql)
-                    .add(") union all (" + from + " where poll_queue = ?", this.table.provisionalQueue())
+                    .add(") union all (" + from + " where poll_queue = ?", this.table.kinds().provisionalQueue())
                     .add(" and (ready_at > ? or ready_at = ? and seq > ?)", position[0], position[0], position[1])
                     .add(" order by ready_at, seq" + session.dialect().limit(limit) + ")");
             }
@@ -103,8 +103,8 @@ final class MessageListings {
                         this.table.inbox(receiver)),
                 MessageListings::readWithNote);
         List<StoredMessage> begun = MessageTable.query(session,
-                new Sql(from + " where poll_queue = ? and concat(receiver, '') = ?", this.table.provisionalQueue(),
-                        receiver.value()),
+                new Sql(from + " where poll_queue = ? and concat(receiver, '') = ?",
+                        this.table.kinds().provisionalQueue(), receiver.value()),
                 MessageListings::readWithNote);
         // A message may begin between the queries, and the collation may ignore the case.
         Map<String, StoredMessage> byId = new LinkedHashMap<>();
@@ -157,7 +157,7 @@ final class MessageListings {
     private Sql provisional(SqlSession session, String columns) {
         return new Sql("select " + columns + " from " + this.table.name()
                 + " where poll_queue = ? order by poll_queue, poll_at" + session.dialect().limit(Backlog.MAX_COUNT),
-                this.table.provisionalQueue());
+                this.table.kinds().provisionalQueue());
     }
 
     Backlog backlog(long now) {

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -15,10 +16,9 @@ import java.util.stream.Gatherers;
 
 import io.processhub.ErasureSelector;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.ErasureStore.MessageRow;
-import io.processhub.internal.store.ErasureStore.Section;
+import io.processhub.internal.store.RowKind;
 import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.StoredOrigin;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
@@ -50,8 +50,8 @@ final class MessageSearch {
     private static final Pattern ESCAPED = Pattern.compile("[^ -~]|[\"\\\\]");
 
     /** An operator's retry makes a dead letter pending, so those come first. */
-    private static final List<Section> SECTIONS = List.of(Section.DEAD, Section.PENDING, Section.STARTED,
-            Section.DISCARDED, Section.COMPENSATED, Section.PAUSE);
+    private static final List<RowKind> SCAN_ORDER = List.of(RowKind.DEAD, RowKind.PENDING, RowKind.STARTED,
+            RowKind.DISCARDED, RowKind.COMPENSATED, RowKind.PAUSE);
 
     private final SqlExecutor executor;
 
@@ -59,7 +59,7 @@ final class MessageSearch {
 
     private final String table;
 
-    private final List<String> queues;
+    private final RowKindCodec kinds;
 
     private final SharedRequests<Search, Boolean> scans = new SharedRequests<>(this::scan);
 
@@ -75,11 +75,11 @@ final class MessageSearch {
         this.executor = executor;
         this.snapshots = executor.forLongWork();
         this.table = table;
-        this.queues = SECTIONS.stream().map((section) -> TextDigest.hex(entities.hubId(), section.name())).toList();
+        this.kinds = new RowKindCodec(entities.hubId());
     }
 
-    String queue(Section section) {
-        return this.queues.get(SECTIONS.indexOf(section));
+    String queue(RowKind kind) {
+        return this.kinds.queue(kind);
     }
 
     void search(ErasureSelector selector, Consumer<List<MessageRow>> action) {
@@ -126,11 +126,11 @@ final class MessageSearch {
         // The executor repeats this method after a conflict.
         batch.forEach(Lookup::clear);
         session.beginSnapshot();
-        for (Section section : SECTIONS) {
+        for (RowKind kind : SCAN_ORDER) {
             Position next = Position.START;
             while (!next.equals(Position.END) && batch.stream().anyMatch(Lookup::isOpen)) {
-                Position end = findEnd(session, section, next, size);
-                List<MessageRow> page = readWindow(session, section, next, end, filter);
+                Position end = findEnd(session, kind, next, size);
+                List<MessageRow> page = readWindow(session, kind, next, end, filter);
                 batch.forEach((lookup) -> lookup.add(page));
                 next = Position.after(page, end);
             }
@@ -141,7 +141,7 @@ final class MessageSearch {
     private boolean scan(List<Search> searches) {
         Sql filter = filterOf(searches.stream().map((search) -> search.selector).toList());
         withWindow((size) -> {
-            SECTIONS.forEach((section) -> scan(section, filter, size, searches));
+            SCAN_ORDER.forEach((kind) -> scan(kind, filter, size, searches));
             return true;
         });
         return true;
@@ -167,7 +167,8 @@ final class MessageSearch {
     /** Return all matches if the hub has few messages, which saves most round trips. */
     private Optional<List<MessageRow>> readAtOnce(SqlSession session, Sql filter, int size) throws SQLException {
         Dialect dialect = session.dialect();
-        Sql from = new Sql(" from " + this.table + " where ").in("queue", this.queues);
+        Sql from = new Sql(" from " + this.table + " where ").in("queue",
+                SCAN_ORDER.stream().map(this::queue).toList());
         if (session.exists(
                 new Sql(dialect.byIndex() + "select 1").add(from).add(" order by queue" + dialect.rowAfter(size)))) {
             return Optional.empty();
@@ -176,34 +177,33 @@ final class MessageSearch {
         return Optional.of(read(session, from.add(filter))).filter((rows) -> rows.size() < PAGE.get());
     }
 
-    private void scan(Section section, Sql filter, int size, List<Search> searches) {
+    private void scan(RowKind kind, Sql filter, int size, List<Search> searches) {
         Position next = Position.START;
         while (!next.equals(Position.END) && searches.stream().anyMatch((search) -> search.failure == null)) {
             Position start = next;
-            Position end = this.executor.execute((session) -> findEnd(session, section, start, size));
-            List<MessageRow> page = this.executor
-                .execute((session) -> readWindow(session, section, start, end, filter));
+            Position end = this.executor.execute((session) -> findEnd(session, kind, start, size));
+            List<MessageRow> page = this.executor.execute((session) -> readWindow(session, kind, start, end, filter));
             deliver(page, searches);
             next = Position.after(page, end);
         }
     }
 
-    private Sql rowsAfter(SqlSession session, Section section, Position start) {
-        return new Sql(" from " + this.table + " where queue = ?", queue(section))
+    private Sql rowsAfter(SqlSession session, RowKind kind, Position start) {
+        return new Sql(" from " + this.table + " where queue = ?", queue(kind))
             .add(session.dialect().inboxQueries(this.table).andAfter(start.time(), start.sequence()));
     }
 
-    private Position findEnd(SqlSession session, Section section, Position start, int size) throws SQLException {
-        Sql sql = new Sql(session.dialect().byIndex() + "select ready_at, seq").add(rowsAfter(session, section, start))
+    private Position findEnd(SqlSession session, RowKind kind, Position start, int size) throws SQLException {
+        Sql sql = new Sql(session.dialect().byIndex() + "select ready_at, seq").add(rowsAfter(session, kind, start))
             .add(" order by queue, ready_at, seq" + session.dialect().rowAfter(size - 1));
         List<Position> found = session.query(sql, (row) -> new Position(row.getLong(1), row.getLong(2)));
         return found.isEmpty() ? Position.END : found.getFirst();
     }
 
-    private List<MessageRow> readWindow(SqlSession session, Section section, Position start, Position end, Sql filter)
+    private List<MessageRow> readWindow(SqlSession session, RowKind kind, Position start, Position end, Sql filter)
             throws SQLException {
         return read(session,
-                rowsAfter(session, section, start)
+                rowsAfter(session, kind, start)
                     .add(session.dialect().inboxQueries(this.table).andUpTo(end.time(), end.sequence()))
                     .add(filter));
     }
@@ -214,7 +214,7 @@ final class MessageSearch {
             .add(from)
             .add(" order by queue, ready_at, seq" + session.dialect().limit(PAGE.get()));
         return session.query(sql,
-                (row) -> new MessageRow(SECTIONS.get(this.queues.indexOf(row.getString(1))), row.getLong(2),
+                (row) -> new MessageRow(Objects.requireNonNull(this.kinds.decode(row.getString(1))), row.getLong(2),
                         row.getLong(3), row.getString(4), row.getString(5), row.getString(6), row.getString(7),
                         row.getString(8), row.getString(9), row.getString(10), row.getInt(11)));
     }
@@ -320,7 +320,7 @@ final class MessageSearch {
                 for (MessageRow row : page) {
                     if (isOpen() && this.selected.test(row)) {
                         this.rows.add(row);
-                        this.messages += (row.section() != Section.PAUSE) ? 1 : 0;
+                        this.messages += (row.kind() != RowKind.PAUSE) ? 1 : 0;
                     }
                 }
             }

@@ -4,7 +4,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import io.processhub.ChildKey;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore.LongSnapshot;
+import io.processhub.internal.store.RowKind;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Status;
 import io.processhub.internal.store.jdbc.dialect.InboxQueries;
@@ -31,27 +31,11 @@ import org.jspecify.annotations.Nullable;
  * Each index serves one query, and no other index has that query's first column, so plans
  * do not depend on statistics. {@code inbox} is the receiver of a pending message,
  * {@code retry_inbox} that of a message awaiting a retry, and {@code queue} is the hub
- * and the status. {@code poll_queue} is the {@link Lane} of a pending message, and
+ * and the kind. {@code poll_queue} is the {@link Lane} of a pending message, and
  * {@code poll_at} its position there.
  * <p>
- * Two kinds of rows are in no inbox and have queues of their own, until they are purged.
- * A {@code STARTED} row holds the name of a running copy, and shows that no sender has
- * replaced or canceled the message. A discarded row keeps the status {@code PENDING}, so
- * that a running attempt can commit.
- * <p>
- * While the receiver of a named message has committed only a part of its work, the
- * running copy is a {@code STARTED} row without a sender. It retains the message's
- * position, and keeps every version from purging the name.
- * <p>
- * The dead letter of such a commit, named or not, is <em>provisional</em> until its
- * attempt has failed or been lost. It has a {@code poll_queue} of its own, and is read as
- * a pending message. If it is discarded, its status becomes {@code STARTED}, so that it
- * is neither restored nor consumed again.
- * <p>
- * An {@code INTERRUPT} row requests the interrupt of a slot's withdrawn messages that
- * have a lower sequence number, or of the one message with an ID. It has its own slot, so
- * that neither a replacement nor a running attempt touches it, and every version purges
- * it with the discarded rows.
+ * {@link RowKind} describes what a row can be, and {@link RowKindCodec} how that is
+ * stored.
  */
 final class MessageTable {
 
@@ -68,26 +52,13 @@ final class MessageTable {
 
     private static final Duration FORMAT_CHECK = Duration.ofSeconds(30);
 
-    static final String STARTED = "STARTED";
-
-    /** Begins the {@code poll_queue} of provisional dead letters, and no lane or hash. */
-    private static final String PROVISIONAL = "!";
-
     private final String name;
 
     private final String hubId;
 
     private final String select;
 
-    private final Map<Status, String> queues = new EnumMap<>(Status.class);
-
-    private final String startedQueue;
-
-    private final String discardedQueue;
-
-    private final String provisionalQueue;
-
-    private final String pauseQueue;
+    private final RowKindCodec kinds;
 
     /** Created by the first query, which reveals the dialect. */
     private final AtomicReference<@Nullable InboxQueries> queries = new AtomicReference<>();
@@ -104,7 +75,7 @@ final class MessageTable {
         }
 
         static RowState started(StoredMessage copy) {
-            return new RowState(copy.originalSlot(), copy.id(), STARTED);
+            return new RowState(copy.originalSlot(), copy.id(), RowKindCodec.STARTED);
         }
 
         static RowState deadLetter(StoredMessage message) {
@@ -113,7 +84,8 @@ final class MessageTable {
 
         /** Return the row that retains the position of a message that has begun. */
         static RowState position(StoredMessage message) {
-            return message.isNamed() ? new RowState(message.slot(), message.id(), STARTED) : deadLetter(message);
+            return message.isNamed() ? new RowState(message.slot(), message.id(), RowKindCodec.STARTED)
+                    : deadLetter(message);
         }
 
         static RowState read(ResultSet row) throws SQLException {
@@ -127,13 +99,7 @@ final class MessageTable {
         this.hubId = hubId;
         this.select = "select seq, " + String.join(", ", COLUMNS.subList(0, COLUMNS.indexOf("hub_id")))
                 + ", ready_at, retry_at, poll_queue from " + name;
-        this.startedQueue = TextDigest.hex(hubId, STARTED);
-        this.discardedQueue = TextDigest.hex(hubId, "DISCARDED");
-        this.provisionalQueue = PROVISIONAL + this.startedQueue.substring(1);
-        this.pauseQueue = TextDigest.hex(hubId, "PAUSE");
-        for (Status status : Status.values()) {
-            this.queues.put(status, TextDigest.hex(hubId, status.name()));
-        }
+        this.kinds = new RowKindCodec(hubId);
     }
 
     String name() {
@@ -148,20 +114,8 @@ final class MessageTable {
         return this.select;
     }
 
-    String startedQueue() {
-        return this.startedQueue;
-    }
-
-    String discardedQueue() {
-        return this.discardedQueue;
-    }
-
-    String provisionalQueue() {
-        return this.provisionalQueue;
-    }
-
-    String pauseQueue() {
-        return this.pauseQueue;
+    RowKindCodec kinds() {
+        return this.kinds;
     }
 
     boolean isUpgraded() {
@@ -173,7 +127,7 @@ final class MessageTable {
     }
 
     String queue(Status status) {
-        return Objects.requireNonNull(this.queues.get(status));
+        return this.kinds.queue(RowKind.valueOf(status.name()));
     }
 
     InboxQueries queries(SqlSession session) {
@@ -224,7 +178,7 @@ final class MessageTable {
 
     static StoredMessage read(ResultSet row) throws SQLException {
         String lane = row.getString("poll_queue");
-        boolean provisional = lane != null && lane.startsWith(PROVISIONAL);
+        boolean provisional = RowKindCodec.isProvisional(lane);
         StoredMessage message = new StoredMessage(row.getString("slot"), row.getString("id"), row.getString("sender"),
                 new StoredMessage.Invocation(row.getString("receiver"), row.getString("method"), row.getString("args")),
                 row.getString("compensation"), row.getString("context"), row.getLong("sent_at"), row.getLong("due_at"),
@@ -235,11 +189,6 @@ final class MessageTable {
 
     Sql delete(SqlSession session, List<String> slots) {
         return session.dialect().deleteFrom(this.name).add(" where ").in("slot", slots);
-    }
-
-    /** With a condition on {@code inbox}, the database might scan that column's index. */
-    Sql andInInbox() {
-        return new Sql(" and status = 'PENDING' and queue <> ?", this.discardedQueue);
     }
 
     Sql pageAfter(SqlSession session, long time, long sequence, int limit) {

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.RowKind;
 import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Status;
@@ -125,18 +126,19 @@ final class MessageWriter {
                 ? new Sql(
                         "status = ?, queue = ?, sender = '', receiver = '', args = '', context = '',"
                                 + " compensation = null, last_error = null, poll_queue = null",
-                        MessageTable.STARTED, this.table.startedQueue())
+                        RowKindCodec.STARTED, this.table.kinds().queue(RowKind.STARTED))
                 : new Sql("status = 'DEAD', queue = ?, attempts = ?, last_error = ?, poll_queue = ?",
                         this.table.queue(Status.DEAD), deadLetter.attempts(), MessageTable.text(deadLetter.error()),
-                        this.table.provisionalQueue());
+                        this.table.kinds().provisionalQueue());
         boolean begun = session.update(new Sql("update " + session.dialect().byPrimaryKey(this.table.name())
                 + " set inbox = null, retry_inbox = null, retry_at = 0, ")
             .add(values)
             .add(" where slot = ? and id = ?", message.slot(), message.id())
-            .add(this.table.andInInbox())) == 1;
+            .add(this.table.kinds().andInInbox())) == 1;
         if (begun && message.isNamed()) {
             List<Object> row = new ArrayList<>(this.table.values(current.apply(deadLetter)));
-            row.set(MessageTable.COLUMNS.indexOf("poll_queue"), MessageTable.text(this.table.provisionalQueue()));
+            row.set(MessageTable.COLUMNS.indexOf("poll_queue"),
+                    MessageTable.text(this.table.kinds().provisionalQueue()));
             session.update(session.dialect().upsert(this.table.name(), MessageTable.COLUMNS, List.of(row)));
         }
         return begun;
@@ -147,7 +149,7 @@ final class MessageWriter {
         return session.update(new Sql(
                 "update " + session.dialect().byPrimaryKey(this.table.name())
                         + " set slot = id, status = ? where slot = ? and id = ? and status = 'PENDING'",
-                MessageTable.STARTED, message.slot(), message.id())) == 1;
+                RowKindCodec.STARTED, message.slot(), message.id())) == 1;
     }
 
     private void abandon(SqlSession session, List<StoredMessage> deadLetters) throws SQLException {
@@ -304,7 +306,7 @@ final class MessageWriter {
     private Set<RowState> readRows(SqlSession session, List<StoredMessage> messages) throws SQLException {
         return Set.copyOf(
                 session.query(new Sql("select slot, id, status from " + this.table.name() + " where queue <> ? and ",
-                        this.table.discardedQueue())
+                        this.table.kinds().queue(RowKind.DISCARDED))
                     .in("slot",
                             messages.stream()
                                 .flatMap((message) -> Stream.of(message.slot(), message.originalSlot()))
@@ -324,7 +326,7 @@ final class MessageWriter {
     private Set<String> startAll(List<StoredMessage> messages) {
         return this.executor.inTransaction((session) -> {
             Map<RowState, Long> sequences = this.table.lock(session, messages.stream().map(RowState::pending).toList(),
-                    this.table.andInInbox());
+                    this.table.kinds().andInInbox());
             List<StoredMessage> started = messages.stream()
                 .filter((message) -> sequences.containsKey(RowState.pending(message)))
                 .toList();
@@ -338,7 +340,7 @@ final class MessageWriter {
                 session.update(session.dialect().upsert(this.table.name(), COLUMNS_AND_SEQUENCE, copies));
                 session.update(new Sql("update " + session.dialect().byPrimaryKey(this.table.name())
                         + " set status = ?, queue = ?, inbox = null, retry_inbox = null, poll_queue = null where ",
-                        MessageTable.STARTED, this.table.startedQueue())
+                        RowKindCodec.STARTED, this.table.kinds().queue(RowKind.STARTED))
                     .in("slot", part.stream().map(StoredMessage::slot).toList()));
             }
             return started.stream().map(StoredMessage::id).collect(Collectors.toSet());
@@ -356,7 +358,7 @@ final class MessageWriter {
         }
         Sql record = new Sql("").add(update)
             .add(" where slot = ? and id = ?", message.slot(), message.id())
-            .add(this.table.andInInbox());
+            .add(this.table.kinds().andInInbox());
         if (!message.isRunningCopy()) {
             this.executor.execute((session) -> session.update(record));
             return;
@@ -390,7 +392,7 @@ final class MessageWriter {
         return this.executor.inTransaction((session) -> {
             Set<RowState> locked = this.table
                 .lock(session, deadLetters.stream().map(RowState::deadLetter).toList(),
-                        new Sql(" and coalesce(poll_queue, '') = ?", this.table.provisionalQueue()))
+                        new Sql(" and coalesce(poll_queue, '') = ?", this.table.kinds().provisionalQueue()))
                 .keySet();
             List<StoredMessage> confirmed = deadLetters.stream()
                 .filter((message) -> locked.contains(RowState.deadLetter(message)))

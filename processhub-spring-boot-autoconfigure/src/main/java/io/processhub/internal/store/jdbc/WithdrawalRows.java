@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.store.RowKind;
 import io.processhub.internal.store.StoredGroup;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Status;
@@ -19,14 +20,10 @@ import io.processhub.internal.store.jdbc.MessageTable.RowState;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
+import org.jspecify.annotations.Nullable;
 
 /** Discards messages, requests interrupts, and finds the attempts that they affect. */
 final class WithdrawalRows {
-
-    static final String INTERRUPT = "INTERRUPT";
-
-    /** Assigns the status of a row that is discarded. */
-    static final String DISCARDED_STATUS = "status = case when status = 'DEAD' then 'STARTED' else status end";
 
     private final SqlExecutor executor;
 
@@ -34,7 +31,7 @@ final class WithdrawalRows {
 
     private final InstantSource clock;
 
-    private record QueuedRow(String id, String queue, long sequence) {
+    private record QueuedRow(String id, @Nullable RowKind kind, long sequence) {
     }
 
     WithdrawalRows(SqlExecutor executor, MessageTable table, InstantSource clock) {
@@ -46,7 +43,7 @@ final class WithdrawalRows {
     boolean discard(StoredMessage message, long now) {
         return this.executor.execute((session) -> session
             .update(discard(session, List.of(message), now).add("slot = ? and id = ?", message.slot(), message.id())
-                .add(andDiscardable()))) == 1;
+                .add(this.table.kinds().andDiscardable()))) == 1;
     }
 
     List<StoredMessage> discardUnlocked(List<StoredMessage> messages, long now) {
@@ -55,7 +52,7 @@ final class WithdrawalRows {
             List<RowState> rows = messages.stream()
                 .flatMap((message) -> Stream.of(RowState.pending(message), RowState.deadLetter(message)))
                 .toList();
-            Set<RowState> locked = this.table.lock(session, rows, andDiscardable()).keySet();
+            Set<RowState> locked = this.table.lock(session, rows, this.table.kinds().andDiscardable()).keySet();
             List<StoredMessage> discarded = new ArrayList<>();
             for (StoredMessage message : messages) {
                 if (locked.contains(RowState.pending(message))) {
@@ -74,18 +71,13 @@ final class WithdrawalRows {
 
     private Sql discard(SqlSession session, List<StoredMessage> messages, long now) {
         return new Sql(
-                "update " + session.dialect().byPrimaryKey(this.table.name()) + " set " + DISCARDED_STATUS
+                "update " + session.dialect().byPrimaryKey(this.table.name()) + " set " + RowKindCodec.DISCARDED_STATUS
                         + ", queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null, args = '',"
                         + " compensation = null, last_error = null, context = case slot ",
-                this.table.discardedQueue(), now)
+                this.table.kinds().queue(RowKind.DISCARDED), now)
             .each(messages, "when ? then ?", " ",
                     (message) -> List.of(message.slot(), Sql.escapable(StoredGroup.retainIn(message.context()))))
             .add(" else '' end where ");
-    }
-
-    private Sql andDiscardable() {
-        return new Sql(" and (status = 'PENDING' and queue <> ? or coalesce(poll_queue, '') = ?)",
-                this.table.discardedQueue(), this.table.provisionalQueue());
     }
 
     void requestInterrupts(List<StoredMessage> messages) {
@@ -112,14 +104,15 @@ final class WithdrawalRows {
     }
 
     private static String interruptSlot(String slotOrId) {
-        return TextDigest.hex(slotOrId, INTERRUPT);
+        return TextDigest.hex(slotOrId, RowKindCodec.INTERRUPT);
     }
 
     private List<Object> interruptRow(String slot) {
         long now = this.clock.millis();
         return List.of(slot, UUID.randomUUID().toString(), "", "", "", "", MessageTable.text(null), "", now, 0L,
-                INTERRUPT, 0, MessageTable.text(null), this.table.hubId(), this.table.discardedQueue(), now,
-                MessageTable.text(null), 0L, MessageTable.text(null), 0L, MessageTable.text(null));
+                RowKindCodec.INTERRUPT, 0, MessageTable.text(null), this.table.hubId(),
+                this.table.kinds().queue(RowKind.DISCARDED), now, MessageTable.text(null), 0L, MessageTable.text(null),
+                0L, MessageTable.text(null));
     }
 
     Map<String, Boolean> findWithdrawn(List<StoredMessage> running) {
@@ -129,12 +122,11 @@ final class WithdrawalRows {
                 Map<String, QueuedRow> rows = readRelatedRows(session, part);
                 for (StoredMessage message : part) {
                     QueuedRow begun = rows.get(message.id());
-                    QueuedRow own = (begun != null && begun.queue().equals(this.table.discardedQueue())) ? begun
+                    QueuedRow own = (begun != null && begun.kind() == RowKind.DISCARDED) ? begun
                             : rows.get(message.slot());
                     QueuedRow name = rows.get(message.originalSlot());
                     boolean hasName = name != null && name.id().equals(message.id());
-                    if (own != null && own.id().equals(message.id())
-                            && (own.queue().equals(this.table.discardedQueue()) || !hasName)) {
+                    if (own != null && own.id().equals(message.id()) && (own.kind() == RowKind.DISCARDED || !hasName)) {
                         withdrawn.put(message.id(),
                                 Stream.of(message.originalSlot(), message.id())
                                     .map((target) -> rows.get(interruptSlot(target)))
@@ -156,7 +148,7 @@ final class WithdrawalRows {
             .toList();
         Sql sql = new Sql("select slot, id, queue, seq from " + this.table.name() + " where ").in("slot", slots);
         List<Map.Entry<String, QueuedRow>> rows = session.query(sql, (row) -> Map.entry(row.getString(1),
-                new QueuedRow(row.getString(2), row.getString(3), row.getLong(4))));
+                new QueuedRow(row.getString(2), this.table.kinds().decode(row.getString(3)), row.getLong(4))));
         return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
