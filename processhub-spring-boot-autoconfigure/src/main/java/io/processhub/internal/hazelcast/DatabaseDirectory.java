@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.processhub.internal.hazelcast.TableHeartbeat.Peer;
-import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
 import io.processhub.internal.hazelcast.tls.GeneratedKeys;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
@@ -125,7 +124,7 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
                 ? "This member (" + this.address + ") has lost its connection to the running members at " + unreached
                         + ", and keeps trying to reach them."
                 : "This member (" + this.address + ") cannot connect to the running members at " + unreached
-                        + ". Open TCP port " + HazelcastInternals.parseAddress(unreached.getFirst(), 0).port()
+                        + ". Open TCP port " + HostAndPort.parse(unreached.getFirst(), 0).port()
                         + " (processhub.cluster.port) between all instances, in both directions."
                         + " If an address is wrong, set processhub.cluster.bind-address or processhub.cluster.advertised-address on that member.";
         if (found != null && !found.equals(this.problem)) {
@@ -206,7 +205,7 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
     @Override
     public List<InetSocketAddress> members() {
         return listening().filter(Peer::alive)
-            .map((peer) -> HazelcastInternals.parseAddress(peer.row().entry().address(), 0))
+            .map((peer) -> HostAndPort.parse(peer.row().entry().address(), 0))
             .map((found) -> InetSocketAddress.createUnresolved(found.host(), found.port()))
             .toList();
     }

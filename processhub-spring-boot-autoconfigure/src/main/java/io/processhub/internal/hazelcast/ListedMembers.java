@@ -12,8 +12,6 @@ import java.util.regex.Pattern;
 import com.hazelcast.cluster.Address;
 import com.hazelcast.config.TcpIpConfig;
 import io.processhub.hazelcast.HazelcastSettings;
-import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
-import io.processhub.internal.hazelcast.bridge.HazelcastInternals.HostAndPort;
 
 /**
  * The configured member addresses, with host names replaced by their current IP
@@ -52,7 +50,7 @@ public final class ListedMembers extends TcpIpConfig {
     }
 
     private List<String> resolve(String entry) {
-        HostAndPort parts = HazelcastInternals.parseAddress(entry, this.defaultPort);
+        HostAndPort parts = HostAndPort.parse(entry, this.defaultPort);
         if (NUMERIC.matcher(parts.host()).matches()) {
             return List.of(parts.host() + ":" + parts.port());
         }
@@ -94,7 +92,7 @@ public final class ListedMembers extends TcpIpConfig {
     }
 
     private boolean isAt(Address self, String address) {
-        HostAndPort parts = HazelcastInternals.parseAddress(address, this.defaultPort);
+        HostAndPort parts = HostAndPort.parse(address, this.defaultPort);
         try {
             return parts.port() == self.getPort() && InetAddress.ofLiteral(parts.host()).equals(self.getInetAddress());
         }

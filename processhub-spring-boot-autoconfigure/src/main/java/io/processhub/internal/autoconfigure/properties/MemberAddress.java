@@ -7,8 +7,8 @@ import java.net.UnknownHostException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.processhub.internal.hazelcast.HostAndPort;
 import io.processhub.internal.hazelcast.ListedMembers;
-import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
 
 /** Validates and resolves the member addresses in the configuration. */
 public final class MemberAddress {
@@ -80,7 +80,7 @@ public final class MemberAddress {
             throw new IllegalArgumentException(problem);
         }
         try {
-            HazelcastInternals.HostAndPort parts = HazelcastInternals.parseAddress(address, defaultPort);
+            HostAndPort parts = HostAndPort.parse(address, defaultPort);
             InetAddress host = InetAddress.getByName(parts.host());
             if (host.isAnyLocalAddress()) {
                 throw new IllegalArgumentException(problem);

@@ -8,8 +8,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.internal.util.AddressUtil;
-import com.hazelcast.internal.util.AddressUtil.AddressHolder;
 import com.hazelcast.internal.util.ThreadUtil;
 
 /** Static functions that Hazelcast offers only in non-public classes. */
@@ -35,12 +33,6 @@ public final class HazelcastInternals {
         return ThreadUtil.isRunningOnPartitionThread();
     }
 
-    /** Split an entry of a member list, without a DNS lookup. */
-    public static HostAndPort parseAddress(String entry, int defaultPort) {
-        AddressHolder parts = AddressUtil.getAddressHolder(entry, defaultPort);
-        return new HostAndPort(parts.getAddress(), parts.getPort());
-    }
-
     /** Call a method that is not public and not overloaded. */
     static Object invoke(Class<?> type, Object target, String name, Object... arguments) {
         try {
@@ -55,9 +47,6 @@ public final class HazelcastInternals {
             throw new IllegalStateException(
                     "Failed to call " + type.getSimpleName() + "." + name + " in Hazelcast " + version(), ex);
         }
-    }
-
-    public record HostAndPort(String host, int port) {
     }
 
 }
