@@ -81,7 +81,9 @@ final class Erasures {
         // A caller that cancels the copy does not suppress the record.
         return result.whenComplete((counts, failure) -> {
             if (failure != null) {
-                log.warn("Hub {}: Failed to erase {}: {}", hub, selector, result.exceptionNow().getMessage());
+                String cause = String.valueOf(result.exceptionNow().getMessage());
+                log.warn("Hub {}: {}", hub,
+                        cause.contains(selector.toString()) ? cause : "Failed to erase " + selector + ": " + cause);
                 return;
             }
             log.info("Hub {}: Erased {} (entities: {}, messages: {}, pauses: {})", hub, selector, counts.entities(),
