@@ -124,6 +124,11 @@ public final class ChildTimers {
         return this.failedActivation;
     }
 
+    /** Return whether a running child can have an alarm. */
+    public boolean hasAlarmListeners() {
+        return !this.alarms.isEmpty();
+    }
+
     /** Return the condition of the alarms of this member's children. */
     public AlarmStatus alarms() {
         return new AlarmStatus(Duration.ZERO, 0, this.failedAlarm.get()).plus(this.status);

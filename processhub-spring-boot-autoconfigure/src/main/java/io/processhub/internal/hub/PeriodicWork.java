@@ -3,6 +3,9 @@ package io.processhub.internal.hub;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 import io.processhub.LoadSampling;
 import io.processhub.Member;
@@ -32,7 +35,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists and starts every {@link Job} of a member. A job that its owner has to wake is
  * created by that owner. Only the event loop, the lease and the arbiter keep their own
- * time. Thread-safe.
+ * time.
+ * <p>
+ * The jobs of a feature start when it is first used, and then remain. Thread-safe.
  */
 final class PeriodicWork {
 
@@ -71,6 +76,12 @@ final class PeriodicWork {
     private final List<Job> watchdogs = new ArrayList<>();
 
     private final List<DueWork> polls = new ArrayList<>();
+
+    /** The jobs that have not started, and when each is needed. */
+    private final Map<Job, BooleanSupplier> unstarted = new ConcurrentHashMap<>();
+
+    /** Whether another member has a type that this one lacks. */
+    private volatile boolean lacksTypes;
 
     /** Used only by the event loop. */
     private List<Member> members = List.of();
@@ -133,15 +144,25 @@ final class PeriodicWork {
             this.host.checkpoints().memory().onMapWrite(measurement::wake);
             start(measurement);
         }
-        start(this.hosting.ranges().job());
-        start(this.conversion);
-        if (this.host.lease().isRequired()) {
-            start(Job.onDemand(Job.TICK, "start the remaining ranges", starter()::startNext)
-                .orEvery(SECOND)
-                .blocking());
-        }
-        start(this.entityRequests.directory().counts().job());
+        startRanges(types.entityTypes(Object.class), this.member.view());
         startPolling(types);
+    }
+
+    private void startRanges(List<String> types, HubView view) {
+        // A member without entity types still has to stop the ranges of a removed type.
+        BooleanSupplier used = () -> !types.isEmpty() || view.records().hasSeenEntities();
+        startWhen(used, this.hosting.ranges().job());
+        startWhen(used, this.conversion);
+        if (!types.isEmpty() && this.host.lease().isRequired()) {
+            RangeStarter starter = new RangeStarter(types, view.records(),
+                    () -> this.member.isReady() && view.settings().usesRanges() && view.knowsAllNodes()
+                            && !view.isRedistributing(),
+                    this.member.locator()::ownedOf, this.member.requests()::activate);
+            start(Job.onDemand(Job.TICK, "start the remaining ranges", starter::startNext).orEvery(SECOND).blocking());
+        }
+        // Any unknown type may be an entity type. This job subscribes to its events,
+        // which has to precede the first activation.
+        startWhen(() -> this.lacksTypes || used.getAsBoolean(), this.entityRequests.directory().counts().job());
     }
 
     private void startPolling(ChildTypes types) {
@@ -166,8 +187,14 @@ final class PeriodicWork {
             this.hosting.delivery().jobs().forEach(this::start);
         }
         poll("search for stored types that no member defines", this.undefinedTypes);
-        poll("resume the entities of stopped ranges", resumer());
-        start(Job.every(WorkProgress.INTERVAL, "check the progress of due work", this.progress::check).blocking());
+        List<String> continuing = types.entityTypes(Object.class).stream().filter(types::worksUncalled).toList();
+        if (!continuing.isEmpty()) {
+            poll("resume the entities of stopped ranges",
+                    new RangeResumer(continuing, this.entityRequests.ranges().rules(),
+                            this.setup.states().store().memory(), this.member.requests()::activate));
+        }
+        startWhen(this.progress::isNeeded,
+                Job.every(WorkProgress.INTERVAL, "check the progress of due work", this.progress::check).blocking());
     }
 
     /** Start the jobs that need the registry. */
@@ -175,8 +202,9 @@ final class PeriodicWork {
         HubView view = this.member.view();
         start(callers.job());
         start(Job.every(StallReports.INTERVAL, "report blocked and stalled children", stalls::report));
-        start(Job.every(HALF_SECOND, "start schedules", new ScheduleReconciler(this.member.self().application(),
-                view::members, view.records(), this.member.requests(), this.member::isReady)));
+        ScheduleReconciler schedules = new ScheduleReconciler(this.member.self().application(), view::members,
+                view.records(), this.member.requests(), this.member::isReady);
+        startWhen(schedules::isNeeded, Job.every(HALF_SECOND, "start schedules", schedules));
         LoadSampling sampling = view.ownership().distribution().loadSampling();
         if (sampling != null) {
             start(Job.every(sampling.interval(), "measure the load",
@@ -184,13 +212,31 @@ final class PeriodicWork {
         }
     }
 
-    /** Wake the jobs that depend on the members, if those have changed. */
+    /**
+     * Wake the jobs that depend on the members, if those have changed, and start the jobs
+     * that are now needed. Called after each pass of the event loop.
+     */
     void observe(List<Member> current) {
         if (!current.equals(this.members)) {
             this.members = current;
+            this.lacksTypes = !current.stream()
+                .flatMap((other) -> other.application().types().stream())
+                .allMatch((type) -> type.isEmpty() || this.member.self().knows(type));
             this.conversion.wake();
             this.hosting.ranges().job().wake();
             this.entityRequests.directory().counts().job().runWithin(Job.TICK);
+        }
+        this.unstarted.forEach(this::startIfNeeded);
+    }
+
+    private void startWhen(BooleanSupplier needed, Job job) {
+        this.unstarted.put(job, needed);
+        startIfNeeded(job, needed);
+    }
+
+    private void startIfNeeded(Job job, BooleanSupplier needed) {
+        if (needed.getAsBoolean() && this.unstarted.remove(job, needed)) {
+            start(job);
         }
     }
 
@@ -235,25 +281,6 @@ final class PeriodicWork {
                 this.host.checkpoints().store().memory(), () -> view.quorum().held() && view.knowsAllNodes(),
                 (keys) -> this.member.requests().stopUnchecked(keys, Ending.BY_HUB),
                 this.entityRequests.reactivation());
-    }
-
-    private RangeResumer resumer() {
-        return new RangeResumer(
-                this.setup.types()
-                    .entityTypes(Object.class)
-                    .stream()
-                    .filter(this.setup.types()::worksUncalled)
-                    .toList(),
-                this.entityRequests.ranges().rules(), this.setup.states().store().memory(),
-                this.member.requests()::activate);
-    }
-
-    private RangeStarter starter() {
-        HubView view = this.member.view();
-        return new RangeStarter(
-                this.setup.types().entityTypes(Object.class), view.records(), () -> this.member.isReady()
-                        && view.settings().usesRanges() && view.knowsAllNodes() && !view.isRedistributing(),
-                this.member.locator()::ownedOf, this.member.requests()::activate);
     }
 
     /**

@@ -52,6 +52,10 @@ final class ScheduleReconciler implements Runnable {
             .toList();
     }
 
+    boolean isNeeded() {
+        return !this.declared.isEmpty() || this.registry.hasTag(ScheduleKeys.TAG);
+    }
+
     @Override
     public void run() {
         if (!this.request.isDone() || !this.ready.getAsBoolean()) {

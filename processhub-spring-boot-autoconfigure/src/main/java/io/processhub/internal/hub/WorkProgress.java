@@ -54,6 +54,10 @@ final class WorkProgress {
         this.alarmPolls.add(poll);
     }
 
+    boolean isNeeded() {
+        return !this.messagePolls.isEmpty() || !this.alarmPolls.isEmpty() || this.timers.hasAlarmListeners();
+    }
+
     /** Update the stalls. This method blocks. */
     void check() {
         // Health reports a member that may not run children.

@@ -51,6 +51,9 @@ public final class WatchNotifications {
 
     private volatile String self = "";
 
+    /** Whether any node has ever subscribed here, so that subscriptions can expire. */
+    private volatile boolean subscribed;
+
     private volatile long nextRenewal = Time.nanos();
 
     /**
@@ -64,7 +67,7 @@ public final class WatchNotifications {
     private record Peer(Map<ChildKey, Long> watched, Set<ChildKey> changed, Set<ChildKey> unannounced) {
     }
 
-    private final Job job = Job.onDemand(Job.TICK, "renew the watches", this::renew).orEvery(Duration.ofNanos(RENEWAL));
+    private final Job job = Job.onDemand(Job.TICK, "renew the watches", this::renew);
 
     public WatchNotifications(Watches watches, Cluster cluster, ProgressBoard board) {
         this.board = board;
@@ -149,6 +152,10 @@ public final class WatchNotifications {
     }
 
     public void receive(Message.Watching message) {
+        if (!this.subscribed) {
+            this.subscribed = true;
+            this.job.wake();
+        }
         message.changed().forEach(this.watches::changed);
         ProgressLink link = this.links.get(message.node());
         ProgressExchange progress = message.progress();
@@ -223,6 +230,9 @@ public final class WatchNotifications {
                 interestChanged(key);
                 this.watches.changed(key);
             }
+        }
+        if (this.subscribed) {
+            this.job.runWithin(Duration.ofNanos(RENEWAL));
         }
         return !this.watches.keys().isEmpty() || !this.watches.progress().keys().isEmpty();
     }

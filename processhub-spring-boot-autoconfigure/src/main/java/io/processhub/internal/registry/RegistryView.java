@@ -24,6 +24,8 @@ import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.MemberId;
 import io.processhub.distribution.TextHash;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Pauses;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,8 @@ public final class RegistryView implements Hub.Registry {
     private final long[] digest = new long[BUCKETS];
 
     private volatile int live;
+
+    private volatile boolean seenEntities;
 
     /**
      * Return a child's record, even if the child has been stopped, or {@code null} if
@@ -103,6 +107,15 @@ public final class RegistryView implements Hub.Registry {
                 row.version(), row.claims(), row.startId(), row.removedAt(), row.revision());
     }
 
+    /** Return whether this view has ever had the record of a range or an entity. */
+    public boolean hasSeenEntities() {
+        return this.seenEntities;
+    }
+
+    public boolean hasTag(String tag) {
+        return this.byTag.containsKey(tag);
+    }
+
     /** Return the number of retained records of stopped children. */
     int tombstones() {
         return this.rows.size() - this.live;
@@ -151,6 +164,7 @@ public final class RegistryView implements Hub.Registry {
         ChildRecord after = (row == null || row.isRemoved()) ? null : row;
         this.digest[bucket(key)] += fingerprint(row) - fingerprint(old);
         this.live += ((after == null) ? 0 : 1) - ((before == null) ? 0 : 1);
+        this.seenEntities |= after != null && (EntityRanges.isRange(key) || EntityKeys.isEntity(key));
         reindex(this.byTag, key, (before == null) ? Set.of() : before.spec().tags(),
                 (after == null) ? Set.of() : after.spec().tags());
         reindex(this.byMetadata, key, metadata(before), metadata(after));
