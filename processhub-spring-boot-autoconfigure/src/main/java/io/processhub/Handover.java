@@ -17,6 +17,10 @@ package io.processhub;
  * after {@link #importState} has undone a call. A change to its alarm is undone too,
  * unless the method saved a state or threw a business exception.
  * <p>
+ * For a child with {@code run}, a failed call is undone only if the call has an
+ * idempotency key, the child has an alarm, or this instance has called {@code save}. If
+ * its state has changed, the child then restarts from its last saved state.
+ * <p>
  * If the child is {@link Concurrent}, or a returned future fails later, other calls may
  * have used the bean. If its state has changed, the child then restarts from its last
  * saved state, except after a business exception.

@@ -138,6 +138,13 @@ import org.jspecify.annotations.Nullable;
  * applications that can have such transactions. They do not follow work to your own
  * executors or coroutine dispatchers.
  *
+ * <h2>Traces</h2>
+ * <p>
+ * Sending and executing a message share one trace. With W3C or B3 propagation, a delayed
+ * message starts a new trace instead, so that a child that polls does not form an endless
+ * trace. So does a message that a child sends to itself while it is executing another
+ * message from itself.
+ *
  * @see ProcessHubOperations#send(HubMessage)
  */
 public final class HubMessage {

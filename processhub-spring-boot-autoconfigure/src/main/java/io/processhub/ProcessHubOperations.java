@@ -41,6 +41,21 @@ package io.processhub;
  * <li>Watches of durable entities also work without a quorum, unless the member may be
  * reading a former primary of the database.</li>
  * </ul>
+ *
+ * <h2>Call-only members</h2>
+ * <p>
+ * A member with {@code processhub.cluster.call-only=true} can call, send, watch, list
+ * entities and refresh sources, but cannot manage children. It holds no data, has no
+ * vote, and never removes a worker (a member that can run children) from the cluster.
+ * With {@code spring.main.web-application-type=none}, its JVM exits when the
+ * application's own threads end.
+ * <p>
+ * {@code members()} lists only the workers. {@code find} and {@code children} lag by up
+ * to a second, except for active entities, which are looked up on their members.
+ * <p>
+ * If no worker has a quorum, calls time out. They fail at once instead if all workers are
+ * also rejecting their own calls. In both cases, they can be retried. Messages are still
+ * stored if this member has the receiver's class, or has reached a worker before.
  */
 public interface ProcessHubOperations extends HubChildOperations, HubCallOperations, HubClusterOperations {
 

@@ -62,6 +62,11 @@ import java.lang.reflect.Type;
  * or Kotlin value classes. If you pass a child's arguments as a map or as JSON, give a
  * value for every primitive number, such as an {@code int}. A missing value is rejected
  * instead of becoming zero.
+ * <p>
+ * A state is rejected if a sorted collection or priority queue in it would lose its
+ * comparator. Use a list, or a final field that is initialized with the comparator and
+ * has a getter but no setter. A map key that contains half of a surrogate pair is also
+ * rejected, so truncate strings at a code point boundary.
  *
  * <h2>Values without a declared type</h2>
  * <p>

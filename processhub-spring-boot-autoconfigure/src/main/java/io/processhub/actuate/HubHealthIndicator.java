@@ -33,6 +33,15 @@ import org.springframework.context.Lifecycle;
  * running. The application must then be restarted.</li>
  * </ul>
  * <p>
+ * The failures of a child type no longer affect the status once one of its children has
+ * been active on this member for 10 seconds, or has returned from {@code run}. Nor do
+ * failures that begin after the member's first ten minutes.
+ * <p>
+ * Under the {@code database} strategy, a member is also {@code OUT_OF_SERVICE} if it has
+ * neither received the votes of all voters nor committed to the database for half of
+ * {@code processhub.cluster.silence-timeout}. If a voter's connections have closed, that
+ * time is half a lease duration.
+ * <p>
  * Check the detail {@code tlsMismatches} on the member that is not ready. Of the running
  * members, only the oldest searches for peers, and a waiting member may not respond to
  * it.

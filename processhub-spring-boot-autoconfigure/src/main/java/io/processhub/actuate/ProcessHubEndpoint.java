@@ -49,6 +49,8 @@ import org.springframework.util.MimeTypeUtils;
  * {@code start}, {@code stop}, {@code pause}, {@code resume} and {@code move} actions
  * block until they complete or time out.
  * <p>
+ * For active entities and recent failures, a member also queries the other members.
+ * <p>
  * The responses have the following content:
  * <ul>
  * <li>A hub's overview has its members, the number of children in total and by state
@@ -80,6 +82,19 @@ import org.springframework.util.MimeTypeUtils;
  * be repeated.</li>
  * </ul>
  * <p>
+ * A member retains the recent failures of up to 5,000 children, and they are lost with
+ * that member. A page of {@code messages} searches about 10,000 messages, so it can be
+ * empty although {@code next} leads to further ones. A schedule that does not respond
+ * within 2 seconds is shown as unavailable. {@code erase} returns 400 for an {@code id}
+ * or {@code prefix} that begins with <code>&#64;entity/</code>, and its audit event
+ * contains the counts and {@code dryRun}.
+ * <p>
+ * The row of a discarded pending message remains, without its arguments, for
+ * {@code processhub.durability.key-retention} or until it is erased.
+ * {@code retry-dead-letters}, {@code discard-dead-letters} and {@code discard-messages}
+ * return the {@code count}, and {@code "more": true} if they stopped after about 100,000
+ * messages. A {@code discard-messages} request is logged once.
+ * <p>
  * If moves are paused on one side of a partition and resumed on the other, the later
  * request wins, according to the members' clocks.
  * <p>
@@ -87,6 +102,30 @@ import org.springframework.util.MimeTypeUtils;
  * where an action on a member always applies to the local one. To receive the audit
  * events, listen for {@code AuditApplicationEvent}, because Spring Boot's own audit event
  * store requires Spring Security.
+ *
+ * <h2>Hidden and masked values</h2>
+ * <p>
+ * {@code SanitizingFunction} beans receive keys such as {@code args.password},
+ * {@code state.token} and {@code progress}. A message's plain argument has the key
+ * {@code args}.
+ * <p>
+ * The error of a message or stored entity can quote its values, so it is hidden if any of
+ * those values is hidden or masked. The error can also quote other data. To hide it
+ * always, mask the key {@code error}. A message's {@code errorSummary} is always shown.
+ * <p>
+ * The endpoint shows the stored state, which can be older than the one in memory. It does
+ * so only if the state is JSON of at most 256 KB.
+ *
+ * <h2>The dashboard</h2>
+ * <p>
+ * The dashboard uses the endpoint's port and path, and works behind a proxy's prefix. If
+ * a hub is named {@code dashboard}, the last segment of the page's path is
+ * <code>&#64;dashboard</code> instead.
+ * <p>
+ * The page polls its member every 2 seconds. If the member is drained or does not respond
+ * within 5 seconds, the page grays out and disables its actions. The top bar selects the
+ * hub, and a search for children can be shared by its URL. An entity's page shows the
+ * last move of its range, which may have happened before the entity was created.
  */
 @WebEndpoint(id = "processhub", defaultAccess = Access.READ_ONLY)
 public final class ProcessHubEndpoint {

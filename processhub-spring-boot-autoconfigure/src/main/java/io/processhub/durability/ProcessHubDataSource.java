@@ -40,6 +40,13 @@ import org.springframework.beans.factory.annotation.Qualifier;
  * others beyond HikariCP's {@code max-lifetime}, because it might be unable to replace
  * them. A stopped hub or a paused application context keeps its connections and its
  * heartbeat, because its Hazelcast member still holds data.
+ * <p>
+ * Messages, alarms, event listeners and scheduled methods share a part of the
+ * application's pool. If none of those connections is available, the hub does not invoke
+ * a <code>&#64;Transactional</code> method until it has one, and the wait does not count
+ * as a failed attempt. Any other method waits for up to the pool's
+ * {@code connection-timeout}, and then fails. Messages and alarms are then retried, but
+ * listeners and scheduled methods are not.
  */
 @Target({ ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER, ElementType.TYPE, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

@@ -17,6 +17,10 @@
  * that the {@code database} strategy requires. {@code member-*.sql} creates
  * {@code PROCESSHUB_MEMBER}, which discovery and generated keys require.
  * <p>
+ * On MySQL and MariaDB, use {@code failure-mysql-v2.sql}. The script
+ * {@code failure-mysql.sql} is deprecated, because it copies the whole table. It has the
+ * same result, and stays unchanged for migration histories that list its checksum.
+ * <p>
  * The Flyway callback in {@code io/processhub/flyway/<vendor>} runs the same statements
  * at every migration. Unlike the repeatable migration, it leaves no entry in the history,
  * which a previous release would fail to validate.
