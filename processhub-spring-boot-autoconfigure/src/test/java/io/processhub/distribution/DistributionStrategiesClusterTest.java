@@ -69,6 +69,7 @@ class DistributionStrategiesClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void guidedChildrenRunWhereTheyAreBoundAndWaitForTheirMembers() throws Exception {
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new Guided(false))) {
             TestMember first = hubs.join();

@@ -27,9 +27,6 @@ public final class Seeds {
      */
     private static final long FIRST = Long.getLong("processhub.first-seed", 0);
 
-    /** Whether this is {@code ./mvnw verify}, which runs only a sixth of the seeds. */
-    private static final boolean QUICK = System.getProperty("tests.excluded-tags", "").contains("variation");
-
     private Seeds() {
     }
 
@@ -42,7 +39,7 @@ public final class Seeds {
 
     /** Return the number of seeds to run, given the number for {@code .ci/run}. */
     public static long count(int inEachBuild) {
-        return (ONLY != null) ? 1 : Math.ceilDiv((long) inEachBuild * LongRun.times(), QUICK ? 6 : 1);
+        return (ONLY != null) ? 1 : Math.ceilDiv((long) inEachBuild * LongRun.times(), LongRun.isDefaultBuild() ? 6 : 1);
     }
 
     /** Run a scenario once per seed. The long run executes the seeds in parallel. */

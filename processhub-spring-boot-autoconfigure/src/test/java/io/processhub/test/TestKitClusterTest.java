@@ -131,6 +131,7 @@ class TestKitClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void applicationHazelcastInstanceIsRejectedAndShutDown() {
         int before = Hazelcast.getAllHazelcastInstances().size();
         assertThatIllegalStateException()

@@ -44,6 +44,7 @@ class NextVersionClusterTest {
 
     @Test
     @SuppressWarnings("unchecked")
+    @Tag("variation")
     void membersOfBothVersionsShareChildren() throws Exception {
         try (VersionedMember old = new VersionedMember(this.properties)) {
             old.apply("start old-");

@@ -77,6 +77,7 @@ class ShopTest {
     }
 
     @Test
+    @Tag("variation")
     void copierCopiesRowsWhoseIdsCommitOutOfOrder() throws SQLException {
         DataSource database = H2Databases.inMemory();
         JdbcTemplate jdbc = new JdbcTemplate(database);

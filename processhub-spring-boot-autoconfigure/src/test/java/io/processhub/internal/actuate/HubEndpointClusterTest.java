@@ -7,6 +7,7 @@ import java.util.List;
 import io.processhub.ChildSpec;
 import io.processhub.Scope;
 import io.processhub.support.Children;
+import io.processhub.support.LongRun;
 import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
 import org.junit.jupiter.api.Tag;
@@ -24,13 +25,13 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests the endpoint's read operations over HTTP, on three members with 10,000 children.
+ * Tests the endpoint's read operations over HTTP, on three members with many children.
  */
 @Tag("actuator")
 @Tag("distribution")
 class HubEndpointClusterTest {
 
-    private static final int CHILDREN = 10_000;
+    private static final int CHILDREN = LongRun.isDefaultBuild() ? 2_000 : 10_000;
 
     @RegisterExtension
     static final ActuatorCluster CLUSTER = new ActuatorCluster(CHILDREN);
@@ -67,10 +68,10 @@ class HubEndpointClusterTest {
 
     @Test
     void childrenAreFoundByTagMemberAndState() {
-        assertThat(ids(CLUSTER.readOnly().get(HUB + "/children?tag=fx"))).hasSize(100)
+        assertThat(ids(CLUSTER.readOnly().get(HUB + "/children?tag=fx"))).hasSize(CHILDREN / 100)
             .allMatch((id) -> id.endsWith("42"));
-        assertThat(CLUSTER.readOnly().get(HUB + "/children?tag=fx&limit=99").body().path("next").asString())
-            .isEqualTo("c09842");
+        assertThat(CLUSTER.readOnly().get(HUB + "/children?tag=fx&limit=19").body().path("next").asString())
+            .isEqualTo("c01842");
         assertThat(ids(CLUSTER.readOnly().get(HUB + "/children?state=failed"))).containsExactly("parked");
         assertThat(ids(CLUSTER.readOnly().get(HUB + "/children?state=pending"))).isEmpty();
         String member = CLUSTER.writable().hub().localMember().name();
@@ -80,10 +81,10 @@ class HubEndpointClusterTest {
             .stream()
             .map((row) -> row.key().value())
             .toList();
-        assertThat(ids(CLUSTER.readOnly().get(HUB + "/children?limit=1000&member=" + member)).toList())
-            .isEqualTo(local.subList(0, 1000));
-        assertThat(ids(CLUSTER.readOnly().get(HUB + "/children?limit=1000&member=" + CLUSTER.writable().encodedId()))
-            .toList()).isEqualTo(local.subList(0, 1000));
+        assertThat(ids(CLUSTER.readOnly().get(HUB + "/children?limit=500&member=" + member)).toList())
+            .isEqualTo(local.subList(0, 500));
+        assertThat(ids(CLUSTER.readOnly().get(HUB + "/children?limit=500&member=" + CLUSTER.writable().encodedId()))
+            .toList()).isEqualTo(local.subList(0, 500));
     }
 
     @Test
@@ -145,7 +146,7 @@ class HubEndpointClusterTest {
         assertThat(page.at("/moves/0/id").asString()).isGreaterThan(next);
         JsonNode join = CLUSTER.readOnly().get(HUB + "/plan?join=10.1.1.1:5701&weight=3").body();
         assertThat(join.path("gains").path("10.1.1.1:5701").asInt()).isEqualTo(join.path("moving").asInt())
-            .isBetween(3500, 6500);
+            .isBetween(CHILDREN * 35 / 100, CHILDREN * 65 / 100);
     }
 
     @ParameterizedTest

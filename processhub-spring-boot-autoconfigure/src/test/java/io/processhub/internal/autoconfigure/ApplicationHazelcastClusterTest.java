@@ -87,6 +87,7 @@ class ApplicationHazelcastClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void applicationConfigFileIsCompletedAndUsed() {
         this.runner.withPropertyValues("spring.hazelcast.config=classpath:own-hazelcast.xml").run((context) -> {
             assertThat(instanceOfHub(context)).isSameAs(context.getBean(HazelcastInstance.class));

@@ -55,6 +55,7 @@ class DatabasePresetClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void lazyDataSourceIsAwaitedToo() {
         AtomicInteger attempts = new AtomicInteger();
         DataSource starting = new DriverManagerDataSource("jdbc:h2:mem:late") {

@@ -94,6 +94,7 @@ class SecretClusterTest {
      * names.
      */
     @Test
+    @Tag("variation")
     void logDoesNotRevealTokenDerivedFromSecret(CapturedOutput output) {
         Config own = HazelcastConfigs.tellAll(HazelcastMembers.singleMemberConfig())
             .setProperty("hazelcast.logging.details.enabled", "true");

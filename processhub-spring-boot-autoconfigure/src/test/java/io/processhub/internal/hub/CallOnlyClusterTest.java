@@ -41,6 +41,7 @@ class CallOnlyClusterTest {
     private final TestApplications cluster = TestApplications.withPreset(H2Databases.url());
 
     @Test
+    @Tag("variation")
     void itCallsSendsAndWatchesWhileWorkersComeAndGo() {
         ProcessHubTemplate web = this.cluster.startHub(Web.class, CALL_ONLY);
         CounterApi entity = web.entity(CounterApi.class, "a");

@@ -77,6 +77,7 @@ class FailedCallTest {
     }
 
     @Test
+    @Tag("variation")
     void hugeExceptionMessageIsTruncated() throws Exception {
         StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("reader-8", "reader", null),
                 StandaloneChildRunner.Bean.of(new BrokenReader(), BrokenReader.class), Role.ACTIVE, null, List.of(),

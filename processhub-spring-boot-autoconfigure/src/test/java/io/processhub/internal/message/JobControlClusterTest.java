@@ -30,6 +30,7 @@ class JobControlClusterTest {
     private static final Queue<String> events = new ConcurrentLinkedQueue<>();
 
     @Test
+    @Tag("variation")
     void aRepeatedStartOrStopChangesNothing() {
         try (TestApplications cluster = TestApplications.withPreset(H2Databases.url())) {
             ProcessHubTemplate hub = cluster.startHub(Application.class);

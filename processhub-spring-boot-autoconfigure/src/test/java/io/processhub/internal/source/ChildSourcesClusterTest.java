@@ -95,6 +95,7 @@ class ChildSourcesClusterTest {
     }
 
     @Test
+    @Tag("variation")
     void aRefreshCompletesWhenTheCallingMemberKnowsTheResult() {
         // Under gossip, records reach the other members noticeably later.
         try (ClusterTestKit cluster = start(3, "1h", "processhub.synchronization.strategy=gossip")) {

@@ -397,6 +397,7 @@ abstract class MessageContract {
     }
 
     @Test
+    @Tag("variation")
     void messageToAMissingChildIsCompensated() {
         Handle missing = new Handle(this.cluster, "missing");
         this.hub.send(missing.message((_) -> {
@@ -478,6 +479,7 @@ abstract class MessageContract {
 
     @ParameterizedTest
     @CsvSource({ "durable, false", "durable, true", "stateless, false", "stateless, true" })
+    @Tag("variation")
     void runningMessageCommitsAlthoughItIsWithdrawn(String type, boolean transactional) throws Refused {
         for (String how : List.of("replace", "cancel", "discard")) {
             Handle to = this.cluster.create(type);
@@ -530,6 +532,7 @@ abstract class MessageContract {
 
     @ParameterizedTest
     @ValueSource(booleans = { false, true })
+    @Tag("variation")
     void openTransactionOfASenderDoesNotHoldUpARunningMessage(boolean fails) throws Refused {
         long epoch = epoch(this.receiver);
         AtomicInteger attempts = new AtomicInteger();
@@ -646,6 +649,7 @@ abstract class MessageContract {
 
     /** An overdue message gets a late row from a slow commit or an operator's retry. */
     @Test
+    @Tag("variation")
     void dueMessageStaysAheadOfItsSendersLaterPlainOne() {
         deliverBeforeLateRows(2).assertState(1L, 2L);
     }
@@ -676,6 +680,7 @@ abstract class MessageContract {
     }
 
     @Test
+    @Tag("variation")
     void deletionRemovesAnEntitysOwnTimers() throws Refused {
         this.receiver.call().plain(script((a) -> a.hub().send(deposit(-1).after(Duration.ofSeconds(5)))));
         this.hub.send(deposit(1).after(Duration.ofSeconds(5)));

@@ -127,6 +127,7 @@ abstract class QueryContract {
     }
 
     @Test
+    @Tag("variation")
     void stateWithARenamedFieldStaysIntactUntilItIsRepaired() throws Refused {
         unreadableStateStaysIntactUntilItIsRepaired("{\"renamed\":[1],\"currency\":\"EUR\"}");
     }

@@ -29,6 +29,7 @@ abstract class DiscoveryContract {
     abstract String url();
 
     @Test
+    @Tag("variation")
     void membersFindEachOtherDespiteStaleRowsAndARestore() {
         try (TestApplications cluster = TestApplications.withPreset(url(), "processhub.durability.table-prefix=FOUND_",
                 "processhub.durability.initialize-schema=always", "processhub.cluster.ssl.key-rotation=1s")) {
