@@ -48,6 +48,10 @@ processhub:
       multiplier: 2
       max: 30s
       jitter: 0.2
+  messages:
+    receivers:
+      incident:
+        max-concurrent: 16          # in the whole cluster; reports go first, and the monitors' escalations take turns
   cluster:
     port: 5701                      # uses the first free port from this one upward
     labels:
@@ -72,15 +76,3 @@ logging:
     io.processhub.HubScheduled: error   # no warning about divergence, because a summary that is logged twice is harmless
     org.apache: warn
     org.springframework: warn
-
----
-# The active-passive profile has no incidents.
-spring:
-  config:
-    activate:
-      on-profile: "!active-passive"
-processhub:
-  messages:
-    receivers:
-      incident:
-        max-concurrent: 16          # in the whole cluster; reports go first, and the monitors' escalations take turns

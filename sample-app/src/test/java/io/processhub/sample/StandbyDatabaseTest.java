@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.test.context.TestPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Tests the active-passive profile together with a database. */
 @Tag("project")
@@ -21,10 +22,10 @@ class StandbyDatabaseTest extends OneMemberTest {
     }
 
     @Test
-    void monitorsRunWithoutIncidents() {
-        assertThat(this.api.post("/monitors?mode=active-passive", "application/json", json("a", "1s")).status())
-            .isEqualTo(201);
-        assertThat(this.api.get("/monitors/a/incident").detail()).contains("unavailable with the active-passive");
+    void monitorsWithStandbysHaveIncidents() {
+        String failing = "{\"id\":\"a\",\"url\":\"" + this.target.url("/503") + "\",\"interval\":\"1s\"}";
+        assertThat(this.api.post("/monitors?mode=active-passive", "application/json", failing).status()).isEqualTo(201);
+        await().until(() -> this.api.get("/monitors/a/incident").text().contains("OPEN"));
     }
 
 }

@@ -133,8 +133,7 @@ final class IncidentController {
 
     private Incidents incidents() {
         if (this.incidents == null) {
-            throw Problems.notFound(
-                    "Incidents need --processhub.durability.store=jdbc, and are unavailable with the active-passive profile.");
+            throw Problems.notFound("Incidents need --processhub.durability.store=jdbc.");
         }
         return this.incidents;
     }
