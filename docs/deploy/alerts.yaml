@@ -1,6 +1,6 @@
 # Prometheus alerting rules. Each description explains how to respond. See docs/production/monitoring.md.
 # The labels namespace, job and hub identify a cluster. alerts-test.yaml tests the rules.
-# A hub that was deliberately stopped or drained reports NaN, which matches none of the comparisons below.
+# A hub that was deliberately stopped or drained reports NaN, so it counts as neither running nor lost.
 groups:
   - name: processhub
     rules:
