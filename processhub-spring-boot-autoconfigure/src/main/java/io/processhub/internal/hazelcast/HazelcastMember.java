@@ -1,6 +1,9 @@
 package io.processhub.internal.hazelcast;
 
+import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.config.InterfacesConfig;
@@ -53,7 +56,7 @@ public final class HazelcastMember {
             return MemberLauncher.start(config, new MemberCustomizer(config), null);
         }
         catch (HazelcastException ex) {
-            if (ex.getCause() instanceof BindException bind && !isForeignAddress(bind)) {
+            if (ex.getCause() instanceof BindException && hasLocalAddress(config)) {
                 throw portInUse(config, ex);
             }
             throw ex;
@@ -77,11 +80,18 @@ public final class HazelcastMember {
     }
 
     /**
-     * Return whether binding failed because the address does not belong to this machine.
-     * Only the message distinguishes this case from a port that is in use.
+     * Return whether the member's address belongs to this machine. Hazelcast selects such
+     * an address unless the property overrides it. Without the property, this method
+     * tests the loopback address.
      */
-    private static boolean isForeignAddress(BindException ex) {
-        return String.valueOf(ex.getMessage()).contains("assign");
+    private static boolean hasLocalAddress(Config config) {
+        String address = config.getProperty("hazelcast.local.localAddress");
+        try (ServerSocket _ = new ServerSocket(0, 1, InetAddress.getByName(address))) {
+            return true;
+        }
+        catch (IOException ex) {
+            return false;
+        }
     }
 
     private static HubStartException portInUse(Config config, HazelcastException cause) {
