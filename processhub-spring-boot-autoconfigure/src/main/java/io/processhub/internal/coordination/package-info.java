@@ -11,8 +11,8 @@
  * then {@link Reconciler}.
  * <p>
  * <b>When a member dies</b>, Hazelcast reports a node list without it, and the member is
- * marked as departed. {@link Reconciler} checks the records in which it held claims, and
- * {@link ClaimDecisions} determines their new owners. If this member is an owner, it
+ * marked as departed. {@link ClaimReconciler} checks the records in which it held claims,
+ * and {@link ClaimDecisions} determines their new owners. If this member is an owner, it
  * takes the claim with a compare-and-set or promotes its standby. Under a quorum
  * strategy, the voters must first reserve the child for this member, which they do when
  * the dead member's lease has expired. When the registry map confirms the new claims, the

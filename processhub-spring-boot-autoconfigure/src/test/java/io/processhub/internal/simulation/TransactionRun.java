@@ -194,7 +194,7 @@ final class TransactionRun {
     }
 
     /**
-     * Prepare an attempt as {@code MessageDelivery} does, and return whether it may
+     * Prepare an attempt as {@code MessageAttempts} does, and return whether it may
      * begin.
      */
     private boolean begin(StoredMessage message) {

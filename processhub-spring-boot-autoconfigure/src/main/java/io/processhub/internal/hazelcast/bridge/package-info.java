@@ -28,8 +28,8 @@
  * <li>{@link MasterChangeListener} runs a task on Hazelcast's migration thread. No
  * property shortens that thread's sleep after the master has crashed.</li>
  * <li>{@link SteadyClock} extends Hazelcast's clock, which has no public interface.</li>
- * <li>{@link HazelcastInternals} parses addresses as Hazelcast does, and recognizes
- * partition threads. The public API can do neither.</li>
+ * <li>{@link HazelcastInternals} recognizes partition threads, which the public API
+ * cannot do.</li>
  * </ul>
  */
 @NullMarked
