@@ -13,7 +13,7 @@ function names({ ids, count, partial }) {
 function describe(move) {
   const how = move.promoted ? "promoted from standby" : REASONS[move.reason];
   const what = move.ids ? `${move.partial ? "At least " : ""}${children(move.count)} ${how}` : how[0].toUpperCase() + how.slice(1);
-  const took = Number.isFinite(move.tookMillis) && `running after ${move.count > 1 ? "at most " : ""}${duration(move.tookMillis)}`;
+  const took = move.tookMillis > 0 && `running after ${move.count > 1 ? "at most " : ""}${duration(move.tookMillis)}`;
   const details = [move.epoch && `epoch ${move.epoch}`, took].filter(Boolean).join(", ");
   return [h("strong", {}, what), details && h("span", { class: "quiet" }, ` · ${details}`)];
 }
