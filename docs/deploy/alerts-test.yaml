@@ -490,3 +490,13 @@ tests:
           - {labels: '{alertname="ProcessHubChildrenFailing", namespace="live", hub="default"}', value: 1}
       - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
         eval_time: 27m
+  - name: a child fails about every two minutes, because its connection attempts time out
+    interval: 1m
+    input_series:
+      - series: 'processhub_child_restarts_total{namespace="live", job="feeds", hub="default", instance="a"}'
+        values: '0 0 1 1 2 2 3 3 4 4 5 5 6 6 7 7 8 8 9 9 10'
+    promql_expr_test:
+      - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubChildrenFailing", namespace="live", hub="default"}', value: 1}

@@ -83,7 +83,7 @@ groups:
             docs/production/operations.md#a-stalled-child
       - alert: ProcessHubChildrenFailing
         # ProcessHubChildrenDown misses a child that runs for a while between its failures.
-        expr: sum by (namespace, job, hub, type) (increase(processhub_child_restarts_total[5m])) > 2
+        expr: sum by (namespace, job, hub, type) (increase(processhub_child_restarts_total[5m])) >= 2
         for: 10m
         labels: {severity: warning}
         annotations:
