@@ -56,6 +56,8 @@ kind: Role
 metadata: {name: feeds}
 rules:
   - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list]}
+  # If the API server is unreachable when a pod starts, Hazelcast uses this older API until the pod stops.
+  - {apiGroups: [""], resources: [endpoints], resourceNames: [feeds-members], verbs: [get]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -15,6 +15,8 @@ scrape_configs:
     kubernetes_sd_configs: [{role: pod}]
     relabel_configs:
       - {source_labels: [__meta_kubernetes_pod_container_port_name], regex: management, action: keep}
+      # A terminated pod still lists its address, which may now belong to another member.
+      - {source_labels: [__meta_kubernetes_pod_phase], regex: Failed|Succeeded, action: drop}
       - {source_labels: [__meta_kubernetes_namespace], target_label: namespace}
       - {source_labels: [__meta_kubernetes_pod_label_app], target_label: job}
       - {source_labels: [__meta_kubernetes_pod_name], target_label: instance}

@@ -85,6 +85,8 @@ class KubernetesTest {
         for (int host = 1; host <= 3; host++) {
             startPod("live", "feeds-" + (host - 1), host);
         }
+        // An evicted pod still lists an address that a running pod has received since.
+        createPod("live", "evicted", 2, "Failed");
         Prometheus prometheus = Prometheus.start(this.hosts, this.directory, "pods",
                 (job) -> ((ObjectNode) job.at("/kubernetes_sd_configs/0")).put("kubeconfig_file",
                         this.directory.resolve("kubeconfig").toString()));
@@ -117,11 +119,14 @@ class KubernetesTest {
         assertThat(pod.log()).contains("may not list pods");
     }
 
+    /**
+     * Hazelcast uses this API if its first request for endpoint slices fails for any
+     * reason.
+     */
     @Test
-    void roleForTheOlderEndpointsApiIsAccepted() throws IOException {
+    void shippedRuleForTheOlderEndpointsApiSuffices() throws IOException {
         apply("older", MANIFEST);
-        kubectl("older", "delete role feeds");
-        kubectl("older", "create role feeds --verb=get --resource=endpoints --resource-name=feeds-members");
+        kubectl("older", "patch role feeds --type=json -p '[{\"op\": \"remove\", \"path\": \"/rules/0\"}]'");
         create("older", "apiVersion: v1\nkind: Endpoints\nmetadata: {name: feeds-members}");
         try (TestJvm pod = startPod("older", "feeds-0", 7)) {
             this.hosts.awaitReady(7, "/livez");
@@ -138,13 +143,7 @@ class KubernetesTest {
      * Create a pod of the StatefulSet, and start it with additional discovery properties.
      */
     private TestJvm startPod(String namespace, String name, int host, String... discovery) throws IOException {
-        JsonNode set = JsonMapper.shared().readTree(kubectl(namespace, "get statefulset feeds -o json")).path("spec");
-        ObjectNode pod = ((ObjectNode) set.path("template")).put("apiVersion", "v1").put("kind", "Pod");
-        pod.withObject("metadata").put("name", name);
-        pod.putObject("status").put("podIP", Net.address(host));
-        create(namespace, pod.toString());
-        kubectl(namespace,
-                "patch pod %s --subresource=status -p '{\"status\": %s}'".formatted(name, pod.path("status")));
+        JsonNode pod = createPod(namespace, name, host, "Running");
         create(namespace, """
                 apiVersion: discovery.k8s.io/v1
                 kind: EndpointSlice
@@ -152,7 +151,7 @@ class KubernetesTest {
                 addressType: IPv4
                 ports: [{name: members, port: 5701}]
                 endpoints: [{addresses: [%3$s], conditions: {ready: true}, targetRef: {kind: Pod, name: %1$s}}]
-                """.formatted(name, set.path("serviceName").asString(), Net.address(host)));
+                """.formatted(name, statefulSet(namespace).path("serviceName").asString(), Net.address(host)));
 
         // The mount is private to the pod, which finds its files at their usual paths.
         List<String> launcher = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c",
@@ -169,6 +168,20 @@ class KubernetesTest {
                 Stream.concat(Stream.of("kubernetes-master=" + this.url), Stream.of(discovery))
                     .map("processhub.cluster.join.kubernetes."::concat)
                     .toList());
+    }
+
+    private JsonNode createPod(String namespace, String name, int host, String phase) throws IOException {
+        ObjectNode pod = (ObjectNode) statefulSet(namespace).path("template");
+        pod.put("apiVersion", "v1").put("kind", "Pod").withObject("metadata").put("name", name);
+        pod.putObject("status").put("podIP", Net.address(host)).put("phase", phase);
+        create(namespace, pod.toString());
+        kubectl(namespace,
+                "patch pod %s --subresource=status -p '{\"status\": %s}'".formatted(name, pod.path("status")));
+        return pod;
+    }
+
+    private JsonNode statefulSet(String namespace) throws IOException {
+        return JsonMapper.shared().readTree(kubectl(namespace, "get statefulset feeds -o json")).path("spec");
     }
 
     private Path volumes(String namespace, JsonNode pod) throws IOException {

@@ -37,7 +37,7 @@ record KubernetesAccessCheck(Map<String, String> properties) {
         if (property("service-dns", "").isEmpty() && paths.stream().allMatch(this::isForbidden)) {
             throw PropertyValidation.invalid("processhub.cluster.join.mode", "kubernetes",
                     "This pod cannot discover members, because its service account may not list "
-                            + (byService ? "endpointslices in the API group discovery.k8s.io" : "pods")
+                            + (byService ? "endpointslices (discovery.k8s.io) and read endpoints" : "pods")
                             + ". Grant that with a Role and a RoleBinding, or use"
                             + " processhub.cluster.join.kubernetes.service-dns, which needs no permissions.");
         }
