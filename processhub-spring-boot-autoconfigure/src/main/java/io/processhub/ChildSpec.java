@@ -214,7 +214,8 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
      * @throws IllegalArgumentException if the number is out of range
      */
     public ChildSpec replicas(int replicas) {
-        Values.check(replicas >= 1 && replicas <= MAX_REPLICAS, "replicas", replicas, "1 to " + MAX_REPLICAS);
+        Values.check(replicas >= 1 && replicas <= MAX_REPLICAS, "replicas", replicas,
+                "1 to " + MAX_REPLICAS + " for child '" + this.key + "'");
         return metadata(REPLICAS_METADATA, Integer.toString(replicas));
     }
 

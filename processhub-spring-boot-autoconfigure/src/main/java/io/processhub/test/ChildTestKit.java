@@ -740,7 +740,8 @@ public final class ChildTestKit implements AutoCloseable {
      * Change the child's role and wait until the change has taken effect.
      * <p>
      * The child's {@code onRole} method runs on another thread, possibly a moment later,
-     * so wait for its effects before asserting them.
+     * so wait for its effects before asserting them. A child that is in
+     * {@link ChildContext#sleep} sees its new role after {@link #timePasses}.
      * @param role the new role
      * @throws IllegalStateException if the child has not been started
      */

@@ -180,8 +180,8 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         ChildKey key = key();
         ChildRecord row = this.hub.hub().registry().find(key).orElseThrow(() -> EndedChild.notFound(this.hub, key));
         if (row.isPaused()) {
-            throw RejectedRequestException
-                .conflict("child '" + key + "': cannot be restarted because it is paused; resume it instead");
+            throw RejectedRequestException.conflict("child '" + key + "': cannot be restarted because it is paused; "
+                    + (Pauses.isDeclared(row.spec()) ? "change that in its source" : "resume it instead"));
         }
         if (row.claims().isEmpty()) {
             throw RejectedRequestException.conflict(

@@ -56,8 +56,9 @@ public record MoveBatch(String from, String to, MoveReason reason, boolean promo
 
     private static MoveBatch of(List<MovePage.Move> batch, boolean partial) {
         MovePage.Move latest = batch.getFirst();
-        return new MoveBatch(latest.from(), latest.to(), latest.reason(), latest.promoted(), latest.at(), batch.size(),
-                partial, batch.stream().map(MovePage.Move::id).sorted().limit(MAX_IDS).toList(),
+        List<String> ids = batch.stream().map(MovePage.Move::id).distinct().sorted().toList();
+        return new MoveBatch(latest.from(), latest.to(), latest.reason(), latest.promoted(), latest.at(), ids.size(),
+                partial, ids.stream().limit(MAX_IDS).toList(),
                 batch.stream().map(MovePage.Move::tookMillis).filter(Objects::nonNull).max(Long::compare).orElse(null));
     }
 

@@ -166,6 +166,7 @@ class UpstreamOutageClusterTest {
             member.hub().start(connection("a").paused(true)).join().orThrow();
             await().untilAsserted(() -> assertThat(child(member).path("why").asString()).contains("its source"));
             assertThat(member.post(HUB + "/resume", "{\"id\":\"a\"}").detail()).contains("declares it as paused");
+            assertThat(member.post(HUB + "/restart", "{\"id\":\"a\"}").detail()).contains("its source");
             assertThat(member.post(HUB + "/resume", "{\"type\":\"connection\"}").text()).isEqualTo("{\"ids\":[]}");
         }
     }

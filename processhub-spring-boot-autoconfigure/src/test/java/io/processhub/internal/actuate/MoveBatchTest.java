@@ -1,0 +1,28 @@
+package io.processhub.internal.actuate;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.processhub.ProcessHubEvent.MoveReason;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests for {@link MoveBatch}. */
+@Tag("actuator")
+class MoveBatchTest {
+
+    @Test
+    void childThatMovesRepeatedlyCountsOnce() {
+        List<MovePage.Move> moves = Stream.of("b", "a", "b")
+            .map((id) -> new MovePage.Move(id, "first", "second", Instant.EPOCH, MoveReason.TAKEOVER, true, 1, null))
+            .toList();
+        assertThat(MoveBatch.of(moves)).singleElement().satisfies((batch) -> {
+            assertThat(batch.count()).isEqualTo(2);
+            assertThat(batch.ids()).containsExactly("a", "b");
+        });
+    }
+
+}
