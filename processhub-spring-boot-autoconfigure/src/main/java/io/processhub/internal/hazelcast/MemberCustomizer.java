@@ -2,7 +2,7 @@ package io.processhub.internal.hazelcast;
 
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -88,22 +88,22 @@ public final class MemberCustomizer implements MemberLauncher.Callbacks {
         List<Address> others = others(node, addresses);
         this.peers.searching(
                 others.stream().map((address) -> ListedMembers.format(address.getHost(), address.getPort())).toList());
-        return candidates(node, others);
+        return candidates(node, addresses);
     }
 
     @Override
     public Collection<Address> listed(MemberNode node, Collection<Address> addresses) {
-        Set<Address> possible = new HashSet<>(addresses);
-        possible.addAll(callers(node));
         if (node.joinConfig().getTcpIpConfig() instanceof ListedMembers listed) {
             this.peers.searching(listed.describePeers(node.address()));
         }
-        return candidates(node, others(node, possible));
+        return candidates(node, addresses);
     }
 
-    private Collection<Address> candidates(MemberNode node, List<Address> addresses) {
-        this.searched = addresses;
-        return this.probe.candidates(addresses, probeTimeout(node));
+    private Collection<Address> candidates(MemberNode node, Collection<Address> addresses) {
+        Set<Address> possible = new LinkedHashSet<>(addresses);
+        possible.addAll(callers(node));
+        this.searched = others(node, possible);
+        return this.probe.candidates(this.searched, probeTimeout(node));
     }
 
     /** Probe the addresses of the most recent search that are not in the cluster. */
@@ -132,9 +132,9 @@ public final class MemberCustomizer implements MemberLauncher.Callbacks {
     /**
      * Return the addresses of the members that have connected to this one, so that the
      * search includes them. Hazelcast decides which of two clusters starts a merge, so
-     * each must be able to find the other. The member list alone may not be enough: it
-     * may lack the other member's port or address, or contain a name that cannot be
-     * resolved here.
+     * each must be able to find the other. A member list or service registry may not be
+     * enough: it may lack the other member's port or address, or contain a name that
+     * cannot be resolved here.
      */
     private static Collection<Address> callers(MemberNode node) {
         return node.isJoined() ? node.connectedAddresses() : List.of();

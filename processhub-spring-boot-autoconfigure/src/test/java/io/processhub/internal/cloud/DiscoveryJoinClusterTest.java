@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -104,6 +106,17 @@ class DiscoveryJoinClusterTest {
         startAll(2, Alive.class, "processhub.cluster.join.mode=discovery-client");
         awaitOneCluster(2);
         assertThat(TrackedChild.peaks(this.name)).containsExactly(1, 1, 1);
+    }
+
+    /** Hazelcast chooses which cluster starts the merge, so both cases are needed. */
+    @Tag("variation")
+    @ParameterizedTest
+    @ValueSource(ints = { 0, 1 })
+    void membersMergeWhenRegistryListsOnlyOneOfThem(int listed) {
+        startAll(2, Late.class, "processhub.cluster.join.mode=discovery-client");
+        await().until(() -> instances().size() == 2);
+        LateRegistry.PORTS.add(this.ports.get(listed).port());
+        awaitOneCluster(2);
     }
 
     private Collection<HazelcastInstance> instances() {
