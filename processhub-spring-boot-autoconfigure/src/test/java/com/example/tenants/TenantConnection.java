@@ -2,7 +2,6 @@ package com.example.tenants;
 
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -53,7 +52,7 @@ class TenantConnection implements ChildProcess<TenantConnection.Args> {
     @Override
     public void run(ChildContext<Args> child) throws Exception {
         while (child.role() != Role.ACTIVE) {
-            child.sleep(Duration.ofMillis(100));
+            Thread.sleep(100);
         }
         Args args = child.args();
         long after = cursor.orElse(new Cursor(0)).lastEvent();
