@@ -91,8 +91,15 @@ public final class RegistrationMetadataPublisher implements SmartInitializingSin
     /** Try to add the address, and return whether the registration contains one. */
     private boolean announce(Registration registration) {
         Map<String, String> member = MemberMetadata.of(this.address.get(), registration);
+        Map<String, String> metadata;
         try {
-            Map<String, String> metadata = registration.getMetadata();
+            metadata = registration.getMetadata();
+        }
+        catch (RuntimeException ex) {
+            log.debug("The metadata of {} is not available yet", registration.getClass().getSimpleName(), ex);
+            return false;
+        }
+        try {
             if (metadata != null) {
                 member.forEach(metadata::putIfAbsent);
             }
@@ -101,10 +108,6 @@ public final class RegistrationMetadataPublisher implements SmartInitializingSin
             if (registration.getServiceId() != null && MemberMetadata.addressIn(registration).isEmpty()) {
                 reportMissingAddress(registration);
             }
-        }
-        catch (RuntimeException ex) {
-            log.debug("The metadata of {} is not available yet", registration.getClass().getSimpleName(), ex);
-            return false;
         }
         return MemberMetadata.addressIn(registration).isPresent();
     }

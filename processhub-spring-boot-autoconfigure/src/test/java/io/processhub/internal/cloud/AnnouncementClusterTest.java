@@ -156,6 +156,23 @@ class AnnouncementClusterTest {
         });
     }
 
+    @Test
+    @Tag("variation")
+    void registrationThatSupportsNoMetadataIsIgnoredWithoutDiscovery() {
+        Registration unsupported = new TestRegistration("feeds") {
+
+            @Override
+            public Map<String, String> getMetadata() {
+                throw new UnsupportedOperationException();
+            }
+
+        };
+        CloudContexts.withCloud()
+            .withPropertyValues("processhub.cluster.join.mode=single")
+            .withBean(Registration.class, () -> unsupported)
+            .run((context) -> assertThat(context).hasNotFailed());
+    }
+
     private static ApplicationContextRunner discovering() {
         return CloudContexts.withCloud().withPropertyValues("processhub.cluster.join.mode=discovery-client");
     }
