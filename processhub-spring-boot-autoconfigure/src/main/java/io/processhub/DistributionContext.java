@@ -30,8 +30,7 @@ public interface DistributionContext {
     List<MemberId> holders(ChildKey key);
 
     /**
-     * Return all children that should be running and have the same number of replicas as
-     * those that are being placed.
+     * Return all children that should be running, whatever their number of replicas.
      * @return the specs, in no particular order
      */
     Collection<ChildSpec> children();

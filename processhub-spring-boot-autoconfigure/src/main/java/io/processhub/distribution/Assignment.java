@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
@@ -26,7 +27,7 @@ import io.processhub.MemberId;
  * Children are processed in a fixed order, regardless of the input order, so adding or
  * removing one child affects few others.
  */
-record Assignment(Rings.RingLookup rings, MemberCapacity capacity, int copies) {
+record Assignment(Rings.RingLookup rings, MemberCapacity capacity, ToIntFunction<ChildSpec> copies) {
 
     /** Looks up the members that a child is currently on. */
     @FunctionalInterface
@@ -53,37 +54,39 @@ record Assignment(Rings.RingLookup rings, MemberCapacity capacity, int copies) {
 
     }
 
-    private record Ranked(long rank, ChildSpec spec) {
+    private record Ranked(long rank, ChildSpec spec, int copies) {
     }
 
     Map<ChildKey, List<Member>> of(Collection<ChildSpec> children, Holdings holdings) {
         List<Ranked> ranked = new ArrayList<>(children.size());
-        children.forEach((spec) -> ranked.add(new Ranked(TextHash.of(spec.key().value() + "#rank"), spec)));
+        children.forEach((spec) -> ranked
+            .add(new Ranked(TextHash.of(spec.key().value() + "#rank"), spec, this.copies.applyAsInt(spec))));
         ranked.sort(Comparator.comparingLong(Ranked::rank).thenComparing((child) -> child.spec().key()));
         Map<ChildKey, List<Member>> owners = HashMap.newHashMap(ranked.size());
-        ranked.forEach((child) -> owners.put(child.spec().key(), retainHolders(child.spec(), holdings)));
+        ranked
+            .forEach((child) -> owners.put(child.spec().key(), retainHolders(child.spec(), child.copies(), holdings)));
         ranked.forEach((child) -> {
             List<Member> owning = owners.getOrDefault(child.spec().key(), List.of());
-            if (owning.size() < this.copies && owning.size() < holdings.of(child.spec().key()).size()) {
-                reassignOverflow(child.spec(), owning);
+            if (owning.size() < child.copies() && owning.size() < holdings.of(child.spec().key()).size()) {
+                reassignOverflow(child.spec(), child.copies(), owning);
             }
-            complete(child.spec(), owning);
+            complete(child.spec(), child.copies(), owning);
         });
         return owners;
     }
 
-    private List<Member> retainHolders(ChildSpec spec, Holdings holdings) {
-        List<Member> owners = new ArrayList<>(this.copies);
+    private List<Member> retainHolders(ChildSpec spec, int copies, Holdings holdings) {
+        List<Member> owners = new ArrayList<>(copies);
         for (Member holder : holdings.of(spec.key())) {
-            if (owners.size() < this.copies && spec.placement().admits(holder) && this.capacity.hasCapacity(holder)) {
+            if (owners.size() < copies && spec.placement().admits(holder) && this.capacity.hasCapacity(holder)) {
                 take(owners, holder);
             }
         }
         return owners;
     }
 
-    private void reassignOverflow(ChildSpec spec, List<Member> owners) {
-        for (int missing = this.copies - owners.size(); missing > 0; missing--) {
+    private void reassignOverflow(ChildSpec spec, int copies, List<Member> owners) {
+        for (int missing = copies - owners.size(); missing > 0; missing--) {
             Member next = this.capacity
                 .leastLoaded((member) -> spec.placement().admits(member) && !owners.contains(member));
             if (next != null) {
@@ -92,13 +95,13 @@ record Assignment(Rings.RingLookup rings, MemberCapacity capacity, int copies) {
         }
     }
 
-    private void complete(ChildSpec spec, List<Member> owners) {
-        int missing = this.copies - owners.size();
+    private void complete(ChildSpec spec, int copies, List<Member> owners) {
+        int missing = copies - owners.size();
         if (missing > 0) {
             Ring ring = this.rings.ring(spec.placement());
             ring.owners(spec.key(), missing, (member) -> this.capacity.hasCapacity(member) && !owners.contains(member))
                 .forEach((member) -> take(owners, member));
-            int crowded = this.copies - owners.size();
+            int crowded = copies - owners.size();
             if (crowded > 0) {
                 ring.owners(spec.key(), crowded, (member) -> !owners.contains(member))
                     .forEach((member) -> take(owners, member));

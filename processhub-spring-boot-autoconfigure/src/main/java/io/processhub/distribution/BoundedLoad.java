@@ -4,12 +4,14 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
+import io.processhub.internal.distribution.ReplicaNumbers;
 
 /**
  * {@link DistributionStrategy} that uses consistent hashing with bounded loads. A child
@@ -72,7 +74,7 @@ public final class BoundedLoad implements DistributionStrategy {
      */
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
-        return assign(specs, specs, members, copies, (key) -> List.of());
+        return assign(specs, specs, members, (_) -> copies, (key) -> List.of());
     }
 
     @Override
@@ -80,13 +82,15 @@ public final class BoundedLoad implements DistributionStrategy {
         Map<ChildKey, ChildSpec> all = LinkedHashMap.newLinkedHashMap(context.children().size() + specs.size());
         context.children().forEach((spec) -> all.put(spec.key(), spec));
         specs.forEach((spec) -> all.put(spec.key(), spec));
-        return assign(specs, all.values(), context.members(), context.copies(), Assignment.Holdings.in(context));
+        return assign(specs, all.values(), context.members(), ReplicaNumbers.in(context),
+                Assignment.Holdings.in(context));
     }
 
     private Map<ChildKey, List<Member>> assign(Collection<ChildSpec> specs, Collection<ChildSpec> all,
-            List<Member> members, int copies, Assignment.Holdings holdings) {
+            List<Member> members, ToIntFunction<ChildSpec> copies, Assignment.Holdings holdings) {
+        long replicas = all.stream().mapToLong((spec) -> Math.min(copies.applyAsInt(spec), members.size())).sum();
         Assignment assignment = new Assignment(this.rings.of(members),
-                new MemberCapacity(members, all.size(), copies, this.epsilon), copies);
+                new MemberCapacity(members, replicas, this.epsilon), copies);
         Map<ChildKey, List<Member>> assigned = assignment.of(all, holdings);
         Map<ChildKey, List<Member>> owners = LinkedHashMap.newLinkedHashMap(specs.size());
         specs.forEach((spec) -> owners.put(spec.key(), assigned.getOrDefault(spec.key(), List.of())));

@@ -17,11 +17,10 @@ final class MemberCapacity {
     private final Map<Member, Integer> remaining = new HashMap<>();
 
     /** Give each member a capacity that is proportional to its weight. */
-    MemberCapacity(List<Member> members, int children, int copies, double epsilon) {
+    MemberCapacity(List<Member> members, long replicas, double epsilon) {
         double weights = members.stream().mapToDouble(Member::weight).sum();
-        int wanted = Math.min(copies, members.size());
         for (Member member : members) {
-            double share = (double) children * wanted * member.weight() / weights;
+            double share = replicas * member.weight() / weights;
             this.limits.put(member, (int) Math.max(Math.floor((1 + epsilon) * share), Math.ceil(share)));
         }
         this.remaining.putAll(this.limits);

@@ -3,19 +3,21 @@ package io.processhub.internal.protocol;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.internal.distribution.ReplicaNumbers;
 
 /**
  * A {@link DistributionContext} with other members, another number of replicas or fewer
  * children than its delegate.
  */
-record AdjustedContext(DistributionContext context, List<Member> members, int copies,
-        Predicate<ChildSpec> included) implements DistributionContext {
+record AdjustedContext(DistributionContext context, List<Member> members, int copies, ToIntFunction<ChildSpec> numbers,
+        Predicate<ChildSpec> included) implements ReplicaNumbers {
 
     @Override
     public List<MemberId> holders(ChildKey key) {

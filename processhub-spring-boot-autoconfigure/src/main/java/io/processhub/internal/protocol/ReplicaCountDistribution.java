@@ -45,8 +45,7 @@ record ReplicaCountDistribution(DistributionStrategy strategy,
         Function<ChildSpec, Integer> numberOf = (spec) -> this.copies.applyAsInt(spec, context.copies());
         Map<ChildKey, T> results = LinkedHashMap.newLinkedHashMap(specs.size());
         specs.stream().collect(Collectors.groupingBy(numberOf)).forEach((number, group) -> {
-            var adjusted = new AdjustedContext(context, context.members(), number,
-                    (spec) -> number.equals(numberOf.apply(spec)));
+            var adjusted = new AdjustedContext(context, context.members(), number, numberOf::apply, (_) -> true);
             results.putAll(call.apply(group, adjusted));
         });
         return results;

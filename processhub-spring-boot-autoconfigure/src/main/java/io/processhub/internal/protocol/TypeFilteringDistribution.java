@@ -13,6 +13,7 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
+import io.processhub.internal.distribution.ReplicaNumbers;
 
 /**
  * Restricts a distribution strategy to the members whose application has a child's type.
@@ -51,7 +52,7 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
 
     /** Restrict a context to the given members and the children that they can run. */
     private static DistributionContext restricted(List<Member> members, DistributionContext context) {
-        return new AdjustedContext(context, members, context.copies(),
+        return new AdjustedContext(context, members, context.copies(), ReplicaNumbers.in(context),
                 (spec) -> members.stream().anyMatch((member) -> member.knows(spec.type())));
     }
 

@@ -44,11 +44,10 @@ public record ZoneAwareDistribution(DistributionStrategy strategy) implements De
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
         Map<ChildKey, List<Member>> owners = this.strategy.owners(specs, context);
+        int all = context.members().size();
+        DistributionContext ranking = new AdjustedContext(context, context.members(), all, (_) -> all, (_) -> true);
         return applies(context.members(), context.copies())
-                ? spread(specs, owners,
-                        (crowded) -> this.strategy.owners(crowded,
-                                new AdjustedContext(context, context.members(), context.members().size(), (_) -> true)))
-                : owners;
+                ? spread(specs, owners, (crowded) -> this.strategy.owners(crowded, ranking)) : owners;
     }
 
     private static boolean applies(List<Member> members, int copies) {
