@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * The spec has its arguments as {@link Json}. To receive them as an object, create the
  * customizer with {@link #forArgs}.
  * <p>
- * Beans of this type are called in {@code @Order} order on the child's own thread. Each
- * receives the result of the previous one.
+ * Beans of this type are called in {@code @Order} order on the child's own thread, those
+ * with an {@link #argsType()} after all others. Each receives the result of the previous
+ * one.
  */
 @FunctionalInterface
 public interface ChildSpecCustomizer {

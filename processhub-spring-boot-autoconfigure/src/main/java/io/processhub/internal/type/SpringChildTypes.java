@@ -2,6 +2,7 @@ package io.processhub.internal.type;
 
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -362,7 +363,10 @@ public final class SpringChildTypes
             return spec;
         }
         ChildSpec altered = spec;
-        for (ChildSpecCustomizer customizer : this.customizers.orderedStream().toList()) {
+        // Call the typed ones last, because the others expect the arguments as Json.
+        for (ChildSpecCustomizer customizer : this.customizers.orderedStream()
+            .sorted(Comparator.comparing((bean) -> bean.argsType() != null))
+            .toList()) {
             Class<?> wanted = customizer.argsType();
             if (wanted == null) {
                 altered = customizer.customize(altered);

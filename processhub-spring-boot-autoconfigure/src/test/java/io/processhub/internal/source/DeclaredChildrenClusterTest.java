@@ -30,7 +30,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.annotation.Order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -200,7 +199,6 @@ class DeclaredChildrenClusterTest {
         }
 
         @Bean
-        @Order(0)
         ChildSpecCustomizer untyped() {
             return (spec) -> {
                 assertThat(spec.args()).isInstanceOf(Json.class);
