@@ -4,12 +4,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
 import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 
@@ -23,6 +26,8 @@ final class RandomFaults {
     private final Simulation simulation;
 
     private final Random random;
+
+    private int demotions;
 
     RandomFaults(Simulation simulation) {
         this.simulation = simulation;
@@ -77,7 +82,7 @@ final class RandomFaults {
     private void start(SimNode node) {
         List<ChildKey> keys = some();
         this.simulation.note("start at " + node.name() + " " + keys);
-        this.simulation.client().start(node, keys.stream().map(Simulation::spec).toList());
+        this.simulation.client().start(node, specs(keys));
     }
 
     void stop(SimNode node) {
@@ -104,29 +109,43 @@ final class RandomFaults {
 
     /** Give some children another number of replicas, or that of the hub. */
     void changeReplicas(SimNode node) {
-        List<ChildKey> keys = some();
-        int replicas = this.random.nextInt(this.simulation.setup().maxReplicas() + 1);
-        this.simulation.note(replicas + " replicas at " + node.name() + " " + keys);
+        List<ChildSpec> specs = specs(some());
+        this.simulation.note("replicas at " + node.name() + " "
+                + specs.stream().map((spec) -> spec.key() + "=" + spec.replicas().orElse(0)).toList());
         this.simulation.settling().onManualMove();
-        this.simulation.client()
-            .update(node,
-                    keys.stream()
-                        .map(Simulation::spec)
-                        .map((spec) -> (replicas > 0) ? spec.replicas(replicas) : spec)
-                        .toList());
+        this.simulation.client().update(node, specs);
+    }
+
+    /** Return specs with random numbers of replicas, if the simulation allows those. */
+    List<ChildSpec> specs(List<ChildKey> keys) {
+        int max = this.simulation.setup().maxReplicas();
+        return keys.stream().map(Simulation::spec).map((spec) -> {
+            int replicas = (max > 1) ? this.random.nextInt(max + 1) : 0;
+            return (replicas > 0) ? spec.replicas(replicas) : spec;
+        }).toList();
     }
 
     /** Make a member's active replicas fail repeatedly, so that standbys take over. */
     void refuse(SimNode node) {
         this.simulation.note("upstream refuses " + node.name());
-        for (int i = 0; i < 10; i++) {
+        Map<ChildKey, Long> failedEpochs = new HashMap<>();
+        for (int i = 0; i < 60; i++) {
             this.simulation.scheduler()
-                .after(Duration.ofMillis(200L * i), () -> node.children().replicas().forEach((key, claim) -> {
+                .after(Duration.ofMillis(50L * i), () -> node.children().replicas().forEach((key, claim) -> {
                     if (claim.role() == Role.ACTIVE) {
+                        failedEpochs.put(key, claim.epoch());
                         node.children().fail(key);
+                    }
+                    else if (failedEpochs.remove(key, claim.epoch())) {
+                        this.demotions++;
                     }
                 }));
         }
+    }
+
+    /** Return how often a refused replica has become a standby. */
+    int demotions() {
+        return this.demotions;
     }
 
     /** Crash a member, and sometimes a second one at the same time. */

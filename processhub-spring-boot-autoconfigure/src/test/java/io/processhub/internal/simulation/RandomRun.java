@@ -79,7 +79,12 @@ final class RandomRun {
     }
 
     void play() {
-        this.simulation.formCluster(1 + this.random.nextInt(5));
+        boolean ownNumbers = this.simulation.setup().maxReplicas() > 1;
+        this.simulation.formCluster(ownNumbers ? 3 + this.random.nextInt(3) : 1 + this.random.nextInt(5));
+        if (ownNumbers) {
+            this.simulation.client().start(this.simulation.alive().getFirst(), this.faults.specs(RandomFaults.KEYS));
+            this.simulation.run(Duration.ofSeconds(10));
+        }
         for (int i = 0; i < ACTIONS; i++) {
             this.simulation.run(Duration.ofMillis(this.random.nextInt(1000)));
             this.faults.act();
@@ -110,11 +115,14 @@ final class RandomRun {
     }
 
     private void disturbReplicas() {
-        if (this.simulation.setup().maxReplicas() > 1 && this.random.nextBoolean()) {
+        if (this.simulation.setup().maxReplicas() == 1) {
+            return;
+        }
+        if (this.random.nextInt(3) == 0) {
             this.faults.changeReplicas(this.faults.any(this.simulation.alive()));
-            if (this.random.nextInt(3) == 0) {
-                this.faults.refuse(this.faults.any(this.simulation.alive()));
-            }
+        }
+        if (this.random.nextInt(4) == 0) {
+            this.faults.refuse(this.faults.any(this.simulation.alive()));
         }
     }
 
@@ -151,7 +159,7 @@ final class RandomRun {
             if (i % 10 == 0) {
                 this.simulation.client()
                     .start(this.faults.any(this.simulation.alive()),
-                            RandomFaults.KEYS.stream().limit(2).map(Simulation::spec).toList());
+                            this.faults.specs(RandomFaults.KEYS.subList(0, 2)));
             }
             this.simulation.run(Duration.ofMillis(this.random.nextInt(700)));
             disturbReplicas();

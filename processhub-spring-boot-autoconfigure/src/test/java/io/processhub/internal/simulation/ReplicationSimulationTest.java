@@ -82,6 +82,21 @@ class ReplicationSimulationTest {
                 (seed % 2 == 0) ? RandomRun::fight : RandomRun::play));
     }
 
+    @Tag("extended")
+    @ParameterizedTest
+    @MethodSource({ "tolerances", "arbiter" })
+    void standbysReplaceFailingReplicasWhileNumbersChange(PartitionToleranceStrategy tolerance) {
+        long demotions = Seeds.sum(4 * SEEDS, (seed) -> {
+            int[] count = { 0 };
+            Chaos.changingReplicas(seed, tolerance, new Singularity(), (run) -> {
+                run.play();
+                count[0] = run.faults().demotions();
+            });
+            return count[0];
+        });
+        assertThat(demotions).as("failing replicas that became standbys").isPositive();
+    }
+
     static Stream<PartitionToleranceStrategy> arbiter() {
         return Stream.of(new DatabaseArbiter(Duration.ofSeconds(30)));
     }
