@@ -33,9 +33,9 @@ import org.springframework.context.Lifecycle;
  * running. The application must then be restarted.</li>
  * </ul>
  * <p>
- * The failures of a child type no longer affect the status once one of its children has
- * been active on this member for 10 seconds, or has returned from {@code run}. Nor do
- * failures that begin after the member's first ten minutes.
+ * A failing child does not affect the status if it has been active on this member for 10
+ * seconds, or has returned from {@code run}. Nor does a child whose type first fails
+ * after the member's first ten minutes.
  * <p>
  * Under the {@code database} strategy, a member is also {@code OUT_OF_SERVICE} if it has
  * neither received the votes of all voters nor committed to the database for half of

@@ -8,8 +8,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param failingShare Fraction of this member's children that must be parked or failing
  * repeatedly for the member to be reported as out of service. Use 1 for all children, or
- * 0 to disable the check. Child types that have already worked on this member do not
- * count.
+ * 0 to disable the check. Children that have already worked on this member do not count.
  */
 @ConfigurationProperties("management.health.processhub")
 public record HubHealthProperties(@DefaultValue("1") double failingShare) {

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -110,25 +109,21 @@ public final class UnhealthyChildren {
 
     /**
      * Return whether at least the given fraction of the children is parked or failing
-     * repeatedly. A fraction of 0 disables the check. Types that have already worked on
-     * this member do not count: their failures probably have an external cause, which
+     * repeatedly. A fraction of 0 disables the check. Children that have already worked
+     * on this member do not count: their failures probably have an external cause, which
      * would take all members out of service at once.
      */
     public boolean isFailing(double share, RunJournal journal) {
-        int failing = countFailing((type) -> journal.mayBeBroken(type, (1 - share) * this.all));
-        return share > 0 && failing > 0 && failing >= share * this.all;
-    }
-
-    private int countFailing(Predicate<String> types) {
-        return this.failingByType.entrySet()
+        long failing = this.failingByType.entrySet()
             .stream()
-            .mapToInt((type) -> types.test(type.getKey()) ? type.getValue() : 0)
+            .mapToLong((type) -> journal.suspects(type.getKey(), type.getValue()))
             .sum();
+        return share > 0 && failing > 0 && failing >= share * this.all;
     }
 
     /** Return the health reason that states how many children are failing. */
     public String failing() {
-        return countFailing((_) -> true) + " of " + this.all
+        return this.failingByType.values().stream().mapToInt(Integer::intValue).sum() + " of " + this.all
                 + " children on this member are parked or failing repeatedly";
     }
 

@@ -2,7 +2,6 @@ package io.processhub.internal.hub;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +33,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.ReservedMetadata;
+import io.processhub.internal.protocol.RestartTarget;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.internal.runtime.Requester;
@@ -318,10 +318,7 @@ final class Requests {
                     "Child '" + key + "' cannot be restarted because it is paused. Resume it instead.");
         }
         Claim claim = this.view.find(key)
-            .flatMap((row) -> row.claims()
-                .stream()
-                .min(Comparator.comparing((Claim held) -> held.state() != Claim.State.FAILED)
-                    .thenComparing(Claim::role)))
+            .flatMap(RestartTarget::of)
             .orElseThrow(() -> new IllegalArgumentException("Child '" + key
                     + "' cannot be restarted because it does not exist or is not assigned to a member yet."));
         OperatorCommandRouter.logRequest(this.hubId, "restart child " + key + " on " + claim.member());

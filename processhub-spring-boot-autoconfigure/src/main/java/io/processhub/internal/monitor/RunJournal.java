@@ -69,12 +69,12 @@ public final class RunJournal {
     }
 
     /**
-     * Return whether a broken release may explain the failures of a type.
-     * @param toleratedRuns the number of healthy runs that do not rule that out
+     * Return how many of a type's failing children a broken release may explain. Each
+     * healthy run that has ended excuses one of them.
      */
-    public boolean mayBeBroken(String type, double toleratedRuns) {
+    public long suspects(String type, int failing) {
         return this.typesFailedInRollout.contains(type)
-                && this.healthyRunsByType.getOrDefault(type, 0L) <= toleratedRuns;
+                ? Math.max(0, failing - this.healthyRunsByType.getOrDefault(type, 0L)) : 0;
     }
 
 }

@@ -3,6 +3,7 @@ package io.processhub.internal.actuate;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +85,23 @@ class UpstreamOutageClusterTest {
     }
 
     @Test
+    void childrenThatHaveWorkedDoNotCountTowardALowerShare() {
+        try (WebMember member = start("management.health.processhub.failing-share=0.3")) {
+            Stream.of("x", "y", "z").forEach((id) -> member.hub().start(ChildSpec.of(id, "keeper", null)).join());
+            Stream.of("a", "b").forEach((id) -> member.hub().start(connection(id)).join());
+            await().until(() -> CONNECTED.containsAll(Set.of("a", "b")));
+            Time.advance(Duration.ofSeconds(10));
+            outage.complete("refused");
+            awaitParked(member, 2);
+            assertThat(member.get("/health/processHub").status()).isEqualTo(200);
+
+            Stream.of("c", "d", "e").forEach((id) -> member.hub().start(connection(id)).join());
+            awaitParked(member, 5);
+            assertThat(member.get("/health/processHub").status()).isEqualTo(503);
+        }
+    }
+
+    @Test
     void thousandsOfParkedChildrenAreRestartedByTagByTypeOrAllAtOnce() {
         try (WebMember first = start(); WebMember second = start()) {
             awaitBoth(first, second);
@@ -161,6 +179,24 @@ class UpstreamOutageClusterTest {
     }
 
     @Test
+    void restartNamesTheMemberWhoseReplicaItRestarts() {
+        try (WebMember first = start(); WebMember second = start()) {
+            awaitBoth(first, second);
+            first.hub().start(connection("a").replicas(2)).join().orThrow();
+            outage.complete("refused");
+            await().until(() -> parked(first).size() == 2);
+            restoreUpstream();
+            Set<String> named = new HashSet<>();
+            for (int remaining : List.of(1, 0)) {
+                String asked = first.post(HUB + "/restart", "{\"id\":\"a\"}").body().path("asked").asString();
+                assertThat(await().until(() -> parked(first), (members) -> members.size() == remaining))
+                    .doesNotContain(asked);
+                assertThat(named.add(asked)).isTrue();
+            }
+        }
+    }
+
+    @Test
     void operatorLearnsWhyADeclaredPauseCannotBeResumed() {
         try (WebMember member = start()) {
             member.hub().start(connection("a").paused(true)).join().orThrow();
@@ -187,6 +223,14 @@ class UpstreamOutageClusterTest {
 
     private static JsonNode child(WebMember member) {
         return member.get(HUB + "/child?id=a").body();
+    }
+
+    private static List<String> parked(WebMember member) {
+        return child(member).path("replicas")
+            .valueStream()
+            .filter((replica) -> replica.path("state").asString().equals("FAILED"))
+            .map((replica) -> replica.path("member").asString())
+            .toList();
     }
 
     private static void awaitParked(WebMember member, int count) {

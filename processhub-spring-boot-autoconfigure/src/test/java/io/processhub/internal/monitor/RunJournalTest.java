@@ -33,10 +33,10 @@ class RunJournalTest {
         fail("a", "feed", "refused");
         this.journal.ended("job", Duration.ofMinutes(1), true);
         this.journal.ended("feed", Duration.ofSeconds(9), false);
-        assertThat(this.journal.mayBeBroken("feed", 0)).isTrue();
+        assertThat(this.journal.suspects("feed", 1)).isOne();
         this.journal.ended("feed", Duration.ofSeconds(10), false);
-        assertThat(this.journal.mayBeBroken("feed", 0)).isFalse();
-        assertThat(this.journal.mayBeBroken("feed", 1)).isTrue();
+        assertThat(this.journal.suspects("feed", 1)).isZero();
+        assertThat(this.journal.suspects("feed", 3)).isEqualTo(2);
     }
 
     @Test
@@ -44,8 +44,8 @@ class RunJournalTest {
         fail("a", "early", "refused");
         Time.advance(Duration.ofMinutes(11));
         fail("b", "late", "refused");
-        assertThat(this.journal.mayBeBroken("early", 0)).isTrue();
-        assertThat(this.journal.mayBeBroken("late", 0)).isFalse();
+        assertThat(this.journal.suspects("early", 1)).isOne();
+        assertThat(this.journal.suspects("late", 1)).isZero();
     }
 
     private void fail(String id, String type, String error) {
