@@ -37,6 +37,10 @@ import org.springframework.context.Lifecycle;
  * seconds, or has returned from {@code run}. Nor does a child whose type first fails
  * after the member's first ten minutes.
  * <p>
+ * The fraction of failing children refers to all children on the member, including active
+ * entities and schedules. It leaves out standbys and replicas that have been active for
+ * less than 10 seconds, unless those outnumber the failing children.
+ * <p>
  * Under the {@code database} strategy, a member is also {@code OUT_OF_SERVICE} if it has
  * neither received the votes of all voters nor committed to the database for half of
  * {@code processhub.cluster.silence-timeout}. If a voter's connections have closed, that
@@ -210,8 +214,10 @@ public final class HubHealthIndicator implements HealthIndicator {
                         "this member's children are suspended, because it has neither the votes of all members nor"
                                 + " a recent commit in the database. Check that it reaches the primary server, and that commits complete in time.");
         }
-        else if (this.hub instanceof LocalHub local && unhealthy.isFailing(this.failingShare, local.runJournal())) {
-            health = Health.outOfService().withDetail(REASON, unhealthy.failing());
+        else if (this.hub instanceof LocalHub local) {
+            health = unhealthy.failing(this.failingShare, local)
+                .map((reason) -> Health.outOfService().withDetail(REASON, reason))
+                .orElse(health);
         }
         if (quorum.required() == 0) {
             health.withDetail("members", this.hub.members().size());

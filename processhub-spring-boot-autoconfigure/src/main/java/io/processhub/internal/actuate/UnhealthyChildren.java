@@ -7,15 +7,15 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.MemberId;
-import io.processhub.Role;
+import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.StatusOverlayRegistry;
-import io.processhub.internal.monitor.RunJournal;
 import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.internal.restart.RecoveryMark;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +47,9 @@ public final class UnhealthyChildren {
     private int all;
 
     private final Map<String, Integer> failingByType = new HashMap<>();
+
+    /** The children that have other replicas, and do not count as failing. */
+    private final List<ChildKey> replicated = new ArrayList<>();
 
     private UnhealthyChildren(Map<ChildKey, String> computing) {
         this.computing = computing;
@@ -80,17 +83,15 @@ public final class UnhealthyChildren {
         if (row.isRemoved()) {
             return;
         }
-        // An idle standby does not show that this member can do the work.
-        this.all += (claim.role() == Role.PASSIVE && claim.error() == null) ? 0 : count;
+        this.all += count;
+        boolean failing = false;
         if (claim.state() == Claim.State.FAILED) {
             this.parked.add(name);
-            if (QuarantineMark.isQuarantined(claim)) {
+            failing = !QuarantineMark.isQuarantined(claim);
+            if (!failing) {
                 // The child is suspected of crashing another member. That is not this
                 // member's fault, so the child does not count as failing.
                 this.quarantined.add(name);
-            }
-            else {
-                this.failingByType.merge(row.spec().type(), 1, Integer::sum);
             }
         }
         else if (claim.error() != null) {
@@ -101,30 +102,36 @@ public final class UnhealthyChildren {
             // A child that has been running for some seconds may well have recovered, so
             // it must not keep the member out of service for minutes.
             boolean recovering = RecoveryMark.isOn(claim.error());
-            if (claim.incarnation() >= REPEATED_FAILURE_THRESHOLD && !recovering) {
-                this.failingByType.merge(row.spec().type(), 1, Integer::sum);
-            }
+            failing = claim.incarnation() >= REPEATED_FAILURE_THRESHOLD && !recovering;
+        }
+        if (failing) {
+            this.failingByType.merge(row.spec().type(), 1, Integer::sum);
+        }
+        else if (row.claims().size() > 1) {
+            this.replicated.add(row.key());
         }
     }
 
     /**
-     * Return whether at least the given fraction of the children is parked or failing
-     * repeatedly. A fraction of 0 disables the check. Children that have already worked
-     * on this member do not count: their failures probably have an external cause, which
-     * would take all members out of service at once.
+     * Return the health reason if at least the given fraction of the children is parked
+     * or failing repeatedly. A fraction of 0 disables the check. Children that have
+     * already worked on this member do not count: their failures probably have an
+     * external cause, which would take all members out of service at once.
      */
-    public boolean isFailing(double share, RunJournal journal) {
+    public Optional<String> failing(double share, LocalHub hub) {
         long failing = this.failingByType.entrySet()
             .stream()
-            .mapToLong((type) -> journal.suspects(type.getKey(), type.getValue()))
+            .mapToLong((type) -> hub.runJournal().suspects(type.getKey(), type.getValue()))
             .sum();
-        return share > 0 && failing > 0 && failing >= share * this.all;
-    }
-
-    /** Return the health reason that states how many children are failing. */
-    public String failing() {
-        return this.failingByType.values().stream().mapToInt(Integer::intValue).sum() + " of " + this.all
-                + " children on this member are parked or failing repeatedly";
+        if (share <= 0 || failing == 0) {
+            return Optional.empty();
+        }
+        // Standbys and newly promoted replicas do not show that this member can do the
+        // work. If they are the majority, however, the failures do not show the opposite.
+        long untried = this.replicated.stream().filter((key) -> !hub.isWorking(key)).count();
+        long counted = this.all - ((untried <= failing) ? untried : 0);
+        return (failing < share * counted) ? Optional.empty()
+                : Optional.of(failing + " of " + counted + " children on this member are parked or failing repeatedly");
     }
 
     /** Return the health details, which are empty if all children are healthy. */

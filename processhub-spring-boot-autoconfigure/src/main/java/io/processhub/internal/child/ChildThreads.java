@@ -320,6 +320,11 @@ public final class ChildThreads {
         return this.journal;
     }
 
+    /** Return how long a child's current instance has been running in the active role. */
+    public Duration timeActive(ChildKey key) {
+        return Optional.ofNullable(find(key)).map(Incarnation::timeActive).orElse(Duration.ZERO);
+    }
+
     /** Describe the runs of children on this member. May be called from any thread. */
     public List<ChildHistory> histories(List<ChildKey> keys, int maxFailures) {
         return keys.stream()

@@ -527,6 +527,11 @@ public final class LocalHub implements Hub {
         return this.run.hosting().threads().journal();
     }
 
+    /** Return whether a local child has been active for long enough to be healthy. */
+    public boolean isWorking(ChildKey key) {
+        return this.run.hosting().threads().timeActive(key).compareTo(RunJournal.HEALTHY_RUN) >= 0;
+    }
+
     /** Restart the parked replicas of some children, and return those children. */
     public Set<ChildKey> restartParked(Predicate<ChildSpec> selected) {
         return this.run.requests().restartParked(selected);

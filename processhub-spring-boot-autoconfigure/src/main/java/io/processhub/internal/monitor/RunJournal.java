@@ -22,7 +22,8 @@ public final class RunJournal {
 
     static final int MAX_CHILDREN = 5000;
 
-    private static final Duration HEALTHY_RUN = Duration.ofSeconds(10);
+    /** How long a child must be active to show that it works. */
+    public static final Duration HEALTHY_RUN = Duration.ofSeconds(10);
 
     /** A later failure cannot halt the rollout of this member any more. */
     private static final Duration ROLLOUT = Duration.ofMinutes(10);

@@ -13,14 +13,15 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
-import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.RestartPolicy;
+import io.processhub.Role;
 import io.processhub.StartOptions;
 import io.processhub.internal.time.Time;
+import io.processhub.support.FrozenTime;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.WebMember;
@@ -45,6 +46,9 @@ class UpstreamOutageClusterTest {
     /** Completes when the upstream goes down. */
     private static volatile CompletableFuture<String> outage = new CompletableFuture<>();
 
+    /** The only member on which the child "selective" fails. */
+    private static volatile String refusedMember = "";
+
     private final TestApplications cluster = new TestApplications();
 
     @BeforeEach
@@ -65,15 +69,7 @@ class UpstreamOutageClusterTest {
             assertThat(old.get("/health/processHub").text()).contains("parked");
             try (WebMember joined = start("processhub.cluster.labels.age=new")) {
                 await().until(() -> joined.hub().members().stream().allMatch(Member::isUp));
-                ChildSpec replicated = ChildSpec.of("idle", "keeper", null);
-                old.hub().start(replicated.requireLabel("age", "old")).join().orThrow();
-                old.hub().update(replicated.replicas(2)).join().orThrow();
-                await().until(() -> joined.get(HUB + "/child?id=idle")
-                    .list("replicas")
-                    .filter((replica) -> replica.path("runningSince").isString())
-                    .count() == 2);
-                assertThat(joined.hub().find("idle").flatMap(ChildRecord::active).orElseThrow().member().value())
-                    .isEqualTo(old.id());
+                startWithStandby(old, ChildSpec.of("idle", "keeper", null));
                 joined.hub().start(connection("b").requireLabel("age", "new")).join().orThrow();
                 awaitParked(joined, 3);
                 assertThat(joined.get("/health/processHub").status()).isEqualTo(503);
@@ -98,6 +94,38 @@ class UpstreamOutageClusterTest {
             Stream.of("c", "d", "e").forEach((id) -> member.hub().start(connection(id)).join());
             awaitParked(member, 5);
             assertThat(member.get("/health/processHub").status()).isEqualTo(503);
+        }
+    }
+
+    @Test
+    void oneFailingChildAmongManyStandbysLeavesAMemberReady() {
+        try (WebMember old = start("processhub.cluster.labels.age=old");
+                WebMember joined = start("processhub.cluster.labels.age=new")) {
+            awaitBoth(old, joined);
+            Stream.of("x", "y").forEach((id) -> startWithStandby(old, ChildSpec.of(id, "keeper", null)));
+            outage.complete("refused");
+            joined.hub().start(connection("a").requireLabel("age", "new")).join().orThrow();
+            awaitParked(joined, 1);
+            assertThat(joined.get("/health/processHub").status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void promotedStandbyMakesAFailingMemberReadyOnlyOnceItHasWorked() {
+        try (WebMember old = start("processhub.cluster.labels.age=old");
+                WebMember joined = start("processhub.cluster.labels.age=new")) {
+            awaitBoth(old, joined);
+            startWithStandby(old, connection("selective").restart(new RestartPolicy(RestartPolicy.Mode.PERMANENT, 0, Duration.ofHours(1), RestartPolicy.Backoff.DEFAULT)));
+            outage.complete("refused");
+            joined.hub().start(connection("a").requireLabel("age", "new")).join().orThrow();
+            awaitParked(joined, 1);
+            try (var _ = new FrozenTime()) {
+                refusedMember = old.id();
+                await().until(() -> joined.hub().activeReplica("selective").filter((claim) -> claim.member().value().equals(joined.id())).isPresent());
+                assertThat(joined.get("/health/processHub").status()).isEqualTo(503);
+            }
+            Time.advance(Duration.ofSeconds(10));
+            await().until(() -> joined.get("/health/processHub").status() == 200);
         }
     }
 
@@ -233,6 +261,18 @@ class UpstreamOutageClusterTest {
             .toList();
     }
 
+    /** Start a child whose active replica runs on the member with the label "old". */
+    private static void startWithStandby(WebMember old, ChildSpec spec) {
+        String id = spec.key().value();
+        old.hub().start(spec.requireLabel("age", "old")).join().orThrow();
+        old.hub().update(spec.replicas(2)).join().orThrow();
+        await().until(() -> old.get(HUB + "/child?id=" + id)
+            .list("replicas")
+            .filter((replica) -> replica.path("runningSince").isString())
+            .count() == 2);
+        assertThat(old.hub().activeReplica(id).orElseThrow().member().value()).isEqualTo(old.id());
+    }
+
     private static void awaitParked(WebMember member, int count) {
         await().untilAsserted(() -> assertThat(member.get(HUB).body().at("/states/FAILED").asInt()).isEqualTo(count));
     }
@@ -248,6 +288,12 @@ class UpstreamOutageClusterTest {
 
         @Override
         public void run(ChildContext<Void> child) throws Exception {
+            while (child.key().value().equals("selective")) {
+                if (child.role() == Role.ACTIVE && child.member().value().equals(refusedMember)) {
+                    throw new IOException("refused");
+                }
+                Thread.sleep(10);
+            }
             CONNECTED.add(child.key().value());
             try {
                 throw new IOException(outage.get());
