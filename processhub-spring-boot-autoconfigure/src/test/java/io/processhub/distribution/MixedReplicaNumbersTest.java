@@ -61,6 +61,14 @@ class MixedReplicaNumbersTest {
     }
 
     @Test
+    void ownersThatAStrategyReturnsForOtherChildrenAreIgnored() {
+        List<ChildSpec> specs = List.of(SPECS.get(0).replicas(2), SPECS.get(1).replicas(3), SPECS.get(2));
+        DistributionStrategy placingAll = (_, members, copies) -> new BoundedLoad().owners(specs, members, copies);
+        Map<ChildKey, List<Member>> owners = ReplicaCounts.applyTo(placingAll).owners(specs, this.context);
+        assertThat(specs).map((spec) -> owners.get(spec.key()).size()).containsExactly(2, 3, 1);
+    }
+
+    @Test
     void customStrategySeesTheChildrenOfEveryNumber() {
         List<ChildSpec> seen = new ArrayList<>();
         DistributionStrategy custom = new DistributionStrategy() {

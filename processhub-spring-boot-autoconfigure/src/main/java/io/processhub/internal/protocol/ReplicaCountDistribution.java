@@ -46,7 +46,14 @@ record ReplicaCountDistribution(DistributionStrategy strategy,
         Map<ChildKey, T> results = LinkedHashMap.newLinkedHashMap(specs.size());
         specs.stream().collect(Collectors.groupingBy(numberOf)).forEach((number, group) -> {
             var adjusted = new AdjustedContext(context, context.members(), number, numberOf::apply, (_) -> true);
-            results.putAll(call.apply(group, adjusted));
+            Map<ChildKey, T> found = call.apply(group, adjusted);
+            // A strategy may also return other children, but with this group's number.
+            for (ChildSpec spec : group) {
+                ChildKey key = spec.key();
+                if (found.containsKey(key)) {
+                    results.put(key, found.get(key));
+                }
+            }
         });
         return results;
     }
