@@ -109,7 +109,8 @@ class OwnReplicasClusterTest {
     @ParameterizedTest
     @ValueSource(ints = { 0, 101, 1000 })
     void numberOutOfRangeIsRejected(int replicas) {
-        assertThatIllegalArgumentException().isThrownBy(() -> specs(replicas)).withMessageContaining("1 to 100 for child '");
+        assertThatIllegalArgumentException().isThrownBy(() -> specs(replicas))
+            .withMessageContaining("1 to 100 for child '");
     }
 
     /** Let the upstream refuse one member, and wait until that runs only standbys. */

@@ -115,13 +115,17 @@ class UpstreamOutageClusterTest {
         try (WebMember old = start("processhub.cluster.labels.age=old");
                 WebMember joined = start("processhub.cluster.labels.age=new")) {
             awaitBoth(old, joined);
-            startWithStandby(old, connection("selective").restart(new RestartPolicy(RestartPolicy.Mode.PERMANENT, 0, Duration.ofHours(1), RestartPolicy.Backoff.DEFAULT)));
+            startWithStandby(old, connection("selective").restart(new RestartPolicy(RestartPolicy.Mode.PERMANENT, 0,
+                    Duration.ofHours(1), RestartPolicy.Backoff.DEFAULT)));
             outage.complete("refused");
             joined.hub().start(connection("a").requireLabel("age", "new")).join().orThrow();
             awaitParked(joined, 1);
             try (var _ = new FrozenTime()) {
                 refusedMember = old.id();
-                await().until(() -> joined.hub().activeReplica("selective").filter((claim) -> claim.member().value().equals(joined.id())).isPresent());
+                await().until(() -> joined.hub()
+                    .activeReplica("selective")
+                    .filter((claim) -> claim.member().value().equals(joined.id()))
+                    .isPresent());
                 assertThat(joined.get("/health/processHub").status()).isEqualTo(503);
             }
             Time.advance(Duration.ofSeconds(10));
