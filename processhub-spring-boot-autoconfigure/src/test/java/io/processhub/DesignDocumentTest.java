@@ -21,8 +21,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("variation")
 class DesignDocumentTest {
 
-    /** Matches a type name in backticks, optionally followed by a method call. */
-    private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w+)(?:\\.\\w+\\([^`]*)?`");
+    /**
+     * Matches a type name in backticks, optionally followed by a method call. A name in
+     * capitals only is a table or a constant.
+     */
+    private static final Pattern NAMED = Pattern.compile("`([A-Z]+[a-z]\\w*)(?:\\.\\w+\\([^`]*)?`");
 
     private static final Pattern DECLARED = Pattern.compile("\\b(?:class|record|interface|enum) ([A-Z]\\w+)");
 
