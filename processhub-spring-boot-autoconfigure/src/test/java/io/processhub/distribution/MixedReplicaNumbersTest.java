@@ -36,7 +36,7 @@ class MixedReplicaNumbersTest {
     void standbysForSomeChildrenMoveNoOthers() {
         this.context.start(this.boundedLoad, SPECS);
         Map<ChildKey, List<Member>> before = this.context.owners();
-        Member fullest = Collections.max(this.context.members(), Comparator.comparing(this.context::share));
+        Member fullest = Collections.max(this.context.members(), Comparator.comparingLong(this.context::share));
         List<ChildSpec> premium = SPECS.stream()
             .filter((spec) -> before.get(spec.key()).contains(fullest))
             .limit(50)
