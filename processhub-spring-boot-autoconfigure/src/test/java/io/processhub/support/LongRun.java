@@ -21,11 +21,6 @@ public final class LongRun {
         return (TIMES > 0) ? inLongRun : inEachBuild;
     }
 
-    /** Return whether this is {@code ./mvnw verify}, which may use even smaller sizes. */
-    public static boolean isDefaultBuild() {
-        return System.getProperty("tests.excluded-tags", "").contains("variation");
-    }
-
     /** Return the multiplier for the number of seeds. */
     static int times() {
         return Math.max(1, TIMES);

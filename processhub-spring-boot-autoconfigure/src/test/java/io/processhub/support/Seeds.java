@@ -40,7 +40,7 @@ public final class Seeds {
     /** Return the number of seeds to run, given the number for {@code .ci/run}. */
     public static long count(int inEachBuild) {
         return (ONLY != null) ? 1
-                : Math.ceilDiv((long) inEachBuild * LongRun.times(), LongRun.isDefaultBuild() ? 6 : 1);
+                : Math.ceilDiv((long) inEachBuild * LongRun.times(), DefaultBuild.isRunning() ? 6 : 1);
     }
 
     /** Run a scenario once per seed. The long run executes the seeds in parallel. */

@@ -7,7 +7,7 @@ import java.util.List;
 import io.processhub.ChildSpec;
 import io.processhub.Scope;
 import io.processhub.support.Children;
-import io.processhub.support.LongRun;
+import io.processhub.support.DefaultBuild;
 import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +31,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("distribution")
 class HubEndpointClusterTest {
 
-    private static final int CHILDREN = LongRun.isDefaultBuild() ? 2_000 : 10_000;
+    private static final int CHILDREN = DefaultBuild.isRunning() ? 2_000 : 10_000;
 
     @RegisterExtension
     static final ActuatorCluster CLUSTER = new ActuatorCluster(CHILDREN);
