@@ -21,6 +21,8 @@ const MAX_AGE = 7_000;
 const VIEWS = new Map(Object.entries({ overview, children, child, entities, entity, messages, schedules }));
 const main = document.getElementById("view");
 
+/** The route that `data` belongs to. The URL is ahead of it until the `hashchange` event arrives. */
+let shown = currentRoute();
 let session;
 let summary;
 let data;
@@ -32,7 +34,7 @@ let latest = 0;
 let focusHeading = false;
 
 function route() {
-  const { view, params } = currentRoute();
+  const { view, params } = shown;
   const name = VIEWS.has(view) ? view : "overview";
   return { name, view: VIEWS.get(name), params, hub: params.hub ?? session?.hubs[0] };
 }
@@ -101,6 +103,7 @@ async function refresh() {
 /** Change the current view's parameters without adding a history entry, and load after a delay. */
 function setParams(params, delay) {
   history.replaceState(null, "", href(route().name, params));
+  shown = currentRoute();
   latest++;
   clearTimeout(timer);
   timer = setTimeout(refresh, delay);
@@ -108,6 +111,7 @@ function setParams(params, delay) {
 }
 
 addEventListener("hashchange", () => {
+  shown = currentRoute();
   cancelDialog();
   clearResult();
   data = viewError = undefined;

@@ -62,6 +62,7 @@ class DashboardRepairTest {
             findAndRepair(page);
             assertThat(wallet.balance()).isEqualTo(new Balance(LARGE, HTML));
 
+            renderDuringANavigation(page);
             page.activate("Overview");
             page.activate("Show all dead letters");
             page.awaitCount("#messages tbody tr", 2);
@@ -98,6 +99,16 @@ class DashboardRepairTest {
             assertThat(page.problems())
                 .allMatch((problem) -> problem.matches(".*(40[09].*/replace-state|404.*/entity\\?).*"));
         }
+    }
+
+    /**
+     * The URL changes before the browser reports it. A poll can end in between, and must not render the new view with
+     * the data of the old one.
+     */
+    private static void renderDuringANavigation(BrowserPage page) {
+        page.evaluate("location.hash = '#/messages'; document.dispatchEvent(new Event('visibilitychange'))");
+        page.awaitCount("#messages tbody tr", 2);
+        assertThat(page.problems()).noneMatch((problem) -> problem.contains("Runtime.exceptionThrown"));
     }
 
     private static void previewAndErase(BrowserPage page, Shop shop) throws IOException {
