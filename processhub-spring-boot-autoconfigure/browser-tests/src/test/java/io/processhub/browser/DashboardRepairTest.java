@@ -102,8 +102,8 @@ class DashboardRepairTest {
     }
 
     /**
-     * The URL changes before the browser reports it. A poll can end in between, and must not render the new view with
-     * the data of the old one.
+     * The URL changes before the browser reports it. A poll can end in between, and must
+     * not render the new view with the data of the old one.
      */
     private static void renderDuringANavigation(BrowserPage page) {
         page.evaluate("location.hash = '#/messages'; document.dispatchEvent(new Event('visibilitychange'))");

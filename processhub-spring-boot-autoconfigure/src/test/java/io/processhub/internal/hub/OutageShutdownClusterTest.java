@@ -46,10 +46,11 @@ class OutageShutdownClusterTest {
     @Tag("long")
     @Test
     void hangingDatabaseDoesNotDelayEachStepOfTheShutdown(CapturedOutput output) throws IOException {
+        // The shutdown rightly waits for buffered states, so none must be buffered.
         try (DatabaseEndpoint endpoint = new DatabaseEndpoint(this.database.url());
-                TestApplications cluster = TestApplications.withPreset(endpoint.url(),
-                        "processhub.lease-duration=1s")) {
-            start(cluster);
+                TestApplications cluster = TestApplications.withPreset(endpoint.url(), "processhub.lease-duration=1s",
+                        "processhub.durability.checkpoint-delay=0s")) {
+            start(cluster).client(Counters.CounterApi.class, "meter").add(1);
             endpoint.vanish();
             await().until(() -> output.getAll().contains("Quorum lost"));
             long begin = System.nanoTime();
@@ -61,12 +62,12 @@ class OutageShutdownClusterTest {
         }
     }
 
-    private static void start(TestApplications cluster) {
+    private static ProcessHubTemplate start(TestApplications cluster) {
         ProcessHubTemplate hub = cluster.startHub(Counters.Worker.class,
                 "processhub.durability.initialize-schema=always");
         await().until(() -> hub.quorum().held());
         hub.start(ChildSpec.of("meter", "meter", null)).join().orThrow();
-
+        return hub;
     }
 
 }
