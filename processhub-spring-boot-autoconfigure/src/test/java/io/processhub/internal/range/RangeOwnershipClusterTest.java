@@ -53,6 +53,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("entities")
 @Tag("erasure")
 @Tag("handover")
+@Tag("events")
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RangeOwnershipClusterTest {
