@@ -103,10 +103,11 @@ final class Migration {
     /**
      * Return whether a child's claim should be transferred while the child keeps running.
      * This requires a target member. Without one, the claim would be released, and any
-     * member could start a second instance.
+     * member could start a second instance. The child may also have gained standbys since
+     * its move began.
      */
     boolean shouldTransferWhileRunning(ChildRecord row, List<Member> owners) {
-        return isRetiring(row) && Roles.ownerWithoutClaim(row, owners) != null;
+        return isRetiring(row) && Roles.ownerWithoutClaim(row, owners) != null && this.roles.mayOverlap(row.spec());
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
@@ -120,8 +121,12 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
      * two instances would otherwise be active at once.
      */
     boolean movesHot(LocalChild child) {
-        boolean overlaps = this.strategies.copies(child.spec()) == 1 || !this.strategies.hasOneActive(child.key());
-        return this.strategies.isHot() && (overlaps || handsOver(child));
+        return this.strategies.isHot() && (mayOverlap(child.spec()) || handsOver(child));
+    }
+
+    /** Return whether a replica may keep running while its successor starts. */
+    boolean mayOverlap(ChildSpec spec) {
+        return this.strategies.copies(spec) == 1 || !this.strategies.hasOneActive(spec.key());
     }
 
     /** Return the claims whose holders have not left or died. */

@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
@@ -135,6 +136,28 @@ class ReplicationSimulationTest {
         comeBack(simulation, nodes.get(1));
         simulation.crash(nodes.get(2));
         comeBack(simulation, nodes.get(2));
+    }
+
+    /** The move begins as an overlapping hot swap, which only a sole replica may make. */
+    @ParameterizedTest
+    @MethodSource("tolerances")
+    @Tag("variation")
+    void standbysThatAreAddedDuringAHotSwapWaitForTheActiveReplicaToStop(PartitionToleranceStrategy tolerance) {
+        Simulation simulation = new Simulation(Seeds.one(), null, tolerance);
+        simulation.network().calm();
+        simulation.setup().useMigration(new HotSwap(false));
+        simulation.setup().allowReplicas(3);
+        List<SimNode> nodes = Stream.generate(simulation::join).limit(4).toList();
+        simulation.run(Duration.ofSeconds(20));
+        List<ChildSpec> specs = IntStream.range(0, 40).mapToObj((i) -> Simulation.spec(ChildKey.of("k" + i))).toList();
+        simulation.client().start(nodes.getFirst(), specs);
+        simulation.run(Duration.ofSeconds(10));
+        nodes.getLast().drain();
+        simulation.client().update(nodes.getFirst(), specs.stream().map((spec) -> spec.replicas(3)).toList());
+        simulation.run(Duration.ofSeconds(40));
+        assertThat(nodes.getLast().isAlive()).isFalse();
+        assertThat(actives(simulation)).hasSize(40);
+        assertThat(simulation.alive()).allSatisfy((node) -> assertThat(node.running()).hasSize(40));
     }
 
     private static void comeBack(Simulation simulation, SimNode node) {
