@@ -131,8 +131,8 @@ public @interface HubProcess {
      * <p>
      * The limit also applies to the recovery after a full restart, and on members that
      * set none. Each side of a network partition has its own limit. A single second can
-     * exceed it by a tenth, or more if a member is overloaded. A placeholder that
-     * resolves to an empty string turns it off.
+     * exceed it by a tenth, or more if a member is overloaded or the network delays
+     * messages. A placeholder that resolves to an empty string turns it off.
      * <ul>
      * <li>A child that waits for its turn is shown as {@code starting} or {@code
      * restarting}. It can be stopped, paused or updated, and calls wait for it until

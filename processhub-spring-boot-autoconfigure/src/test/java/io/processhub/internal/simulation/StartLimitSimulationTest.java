@@ -114,7 +114,9 @@ class StartLimitSimulationTest {
         pass(500);
         this.simulation.network().lossy(true);
         awaitRunning(KEYS.size());
-        assertThat(peak()).isLessThanOrEqualTo(PEAK);
+        // A lost response is repeated with its earlier permits. That is at most two
+        // permits for each of the issuer's two peers.
+        assertThat(peak()).isLessThanOrEqualTo(PEAK + 2 * 2);
     }
 
     @Test
