@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -63,6 +64,8 @@ class SlowDatabaseClusterTest {
     private static final Set<String> notified = ConcurrentHashMap.newKeySet();
 
     private static final AtomicInteger runs = new AtomicInteger();
+
+    private static final Phaser meeting = new Phaser(2);
 
     private final TestDatabase database = TestDatabase.postgres();
 
@@ -160,9 +163,13 @@ class SlowDatabaseClusterTest {
             List<ProcessHubTemplate> hubs = applications.startAll(members, Transactions.class);
             awaitJoined(hubs);
             List<Customer> customers = IntStream.range(0, 4).mapToObj((i) -> new Customer(i % 2 == 0, i < 2)).toList();
-            customers.stream()
+            // Activating the entity or identifying a connection can exceed the timeout.
+            List<CompletableFuture<Void>> first = customers.stream()
                 .filter(Customer::transactional)
-                .forEach((customer) -> hubs.getFirst().entity(OrderApi.class, customer.toString()).place());
+                .map((customer) -> hubs.getFirst().entity(OrderApi.class, customer.toString()))
+                .map((order) -> CompletableFuture.runAsync(order::meetAnother, Thread::startVirtualThread))
+                .toList();
+            first.forEach(CompletableFuture::join);
             slow.delayResponses(Duration.ofSeconds(1));
 
             CallOptions options = CallOptions.defaults().withTimeout(Duration.ofSeconds(timeoutSeconds));
@@ -387,6 +394,8 @@ class SlowDatabaseClusterTest {
 
         void place();
 
+        void meetAnother();
+
         int add();
 
         int addWithRow();
@@ -419,6 +428,13 @@ class SlowDatabaseClusterTest {
         public int addWithRow() {
             this.jdbc.update("insert into item values (1)");
             return add();
+        }
+
+        /** Hold a connection until another transaction holds a second one. */
+        @Override
+        @Transactional
+        public void meetAnother() {
+            meeting.arriveAndAwaitAdvance();
         }
 
         @Override
