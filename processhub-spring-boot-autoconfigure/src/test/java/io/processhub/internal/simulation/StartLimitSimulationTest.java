@@ -107,7 +107,7 @@ class StartLimitSimulationTest {
     }
 
     @Test
-    void lostAndRepeatedMessagesNeitherRaiseTheRateNorStopTheStarts() {
+    void lostAndRepeatedMessagesBarelyRaiseTheRateAndDoNotStopTheStarts() {
         create(new Divergence(), RATE);
         join(3);
         start();
