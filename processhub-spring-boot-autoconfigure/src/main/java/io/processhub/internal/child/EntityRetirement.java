@@ -1,6 +1,7 @@
 package io.processhub.internal.child;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -57,8 +58,27 @@ final class EntityRetirement {
         if (deleted) {
             this.deletion = this.host.supervisor().deletions().deleted(this.child.key());
         }
-        this.child.mailbox().close();
+        giveBack(this.child.mailbox().closeAfterFirstCall(Duration.ZERO));
         this.child.complete();
+    }
+
+    /**
+     * Return the work that has not started. The hub's own requests would activate a
+     * deleted entity again, so they end here. Polling finds any stored message.
+     */
+    private void giveBack(List<MailboxWork> unstarted) {
+        boolean staysDeleted = this.deletion != null && this.host.types().worksUncalled(this.child.type());
+        List<MailboxWork> returned = new ArrayList<>();
+        for (MailboxWork work : unstarted) {
+            if (staysDeleted && work instanceof IncomingCall call
+                    && (call.command() == HubCommand.ACTIVATE || call.command() == HubCommand.DELIVER)) {
+                call.reply(new CallResult.Shared(null));
+            }
+            else {
+                returned.add(work);
+            }
+        }
+        this.child.mailbox().giveBack(returned);
     }
 
     /** Execute a request to repair or expire the entity. */
@@ -111,7 +131,7 @@ final class EntityRetirement {
         for (int i = 0; i < calls.size(); i++) {
             MailboxWork call = calls.get(i);
             if (call instanceof IncomingCall request && !request.isExpired() && repair(request)) {
-                this.child.mailbox().giveBack(calls.subList(i + 1, calls.size()));
+                giveBack(calls.subList(i + 1, calls.size()));
                 break;
             }
             if (call instanceof LocalTask task) {
