@@ -193,7 +193,12 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
             this.member.gate().forward();
             this.member.view().post(new CoordinatorInput.Drain(true));
         }
-        this.member.view().post(input);
+        if (input instanceof CoordinatorInput.ChildExited exited) {
+            ranges().afterUnlisting(exited.key(), () -> this.member.view().post(input));
+        }
+        else {
+            this.member.view().post(input);
+        }
     }
 
     /**

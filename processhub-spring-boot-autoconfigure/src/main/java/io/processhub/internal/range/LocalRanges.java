@@ -43,6 +43,9 @@ public final class LocalRanges {
      */
     private final Map<ChildKey, RangeInstance> ranges = new ConcurrentHashMap<>();
 
+    /** The pending results of {@link #unlist}. */
+    private final Map<ChildKey, CompletableFuture<Boolean>> unlisting = new ConcurrentHashMap<>();
+
     private List<RangeInstance> lost = List.of();
 
     private final Job job = Job.onDemand(Job.TICK, "maintain the ranges", this::tick).orEvery(Duration.ofSeconds(1));
@@ -138,10 +141,26 @@ public final class LocalRanges {
                 || !rules().mayRunAlone(entity)) {
             return CompletableFuture.completedFuture(true);
         }
-        return CompletableFuture
+        CompletableFuture<Boolean> result = CompletableFuture
             .runAsync(() -> RememberedEntities.remove(host.checkpoints().store().memory(), EntityRanges.of(entity),
                     Set.of(entity)), Threads.virtual("processhub-range")::start)
             .handle((_, failure) -> failure == null);
+        this.unlisting.put(entity, result);
+        return result.whenComplete((_, _) -> this.unlisting.remove(entity, result));
+    }
+
+    /**
+     * Report a child's exit once it is off the list. A conversion would activate a listed
+     * entity that has no record.
+     */
+    public void afterUnlisting(ChildKey child, Runnable report) {
+        CompletableFuture<Boolean> pending = this.unlisting.get(child);
+        if (pending != null) {
+            pending.thenRun(report);
+        }
+        else {
+            report.run();
+        }
     }
 
     private void signal(CoordinatorInput input) {

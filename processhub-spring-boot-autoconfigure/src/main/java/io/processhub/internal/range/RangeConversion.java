@@ -145,9 +145,13 @@ public final class RangeConversion {
         });
     }
 
-    /** An entity with a record has been called, possibly for its deletion. */
+    /**
+     * An entity with a record has been called, possibly for its deletion. The record can
+     * appear or disappear while the list is being read.
+     */
     private boolean isWaiting(ChildKey entity) {
-        return !RememberedEntities.omits(this.store, entity) && this.rules.view().find(entity).isEmpty();
+        return this.rules.view().find(entity).isEmpty() && !RememberedEntities.omits(this.store, entity)
+                && this.rules.view().find(entity).isEmpty();
     }
 
 }
