@@ -114,7 +114,9 @@ class QueuedActivationClusterTest {
         CompletableFuture<?> both = CompletableFuture.allOf(member.hub().deleteEntity(Notes.SubscriberApi.class, id),
                 calls.call(key(id), command.signature(void.class), new Object[0], Duration.ofMinutes(1)));
         try {
-            await().until(() -> mailboxes.find(key(id), false) instanceof ChildMailbox mailbox && queued(mailbox) == 2);
+            await().until(() -> mailboxes.find(key(id), false) != null);
+            ChildMailbox mailbox = mailboxes.find(key(id), false);
+            await().until(() -> queued(mailbox) == 2);
         }
         finally {
             Notes.constructors.remove(key(id).value());
