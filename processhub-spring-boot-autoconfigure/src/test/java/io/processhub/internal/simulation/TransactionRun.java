@@ -246,7 +246,9 @@ final class TransactionRun {
                     // The simulation erases no messages.
                 }
                 case MessageChange.Restore(StoredMessage message) -> {
-                    if (this.messages.remove(message.id()) != null) {
+                    // As in the table, a replacement that has started keeps the slot.
+                    boolean replaced = message.isNamed() && this.messages.containsKey(message.slot());
+                    if (!replaced && this.messages.remove(message.id()) != null) {
                         this.messages.put(message.slot(), message);
                     }
                 }

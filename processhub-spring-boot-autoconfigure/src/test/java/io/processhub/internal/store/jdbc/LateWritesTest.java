@@ -35,7 +35,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** An attempt continues after its message has been erased or discarded. */
+/** An attempt continues after its message has been erased, discarded or replaced. */
 @Tag("messages")
 @Tag("erasure")
 @Tag("database")
@@ -116,6 +116,7 @@ class LateWritesTest {
             erasedCompensationStaysErased(send(prefix + "b", "b"));
             this.jdbc.update("delete from PROCESSHUB_MESSAGE");
         }
+        postponementDoesNotOverwriteAReplacementThatHasStarted();
         try (SmallSizes _ = SmallSizes.inJvm(Map.of("MessageSearch.PAGE", 10));
                 HubConnectionPool pool = new HubConnectionPool(database, new PrimaryServer(), () -> database,
                         new HubConnectionPool.Settings(1, TestApplications.LONG, Duration.ofHours(1)))) {
@@ -123,6 +124,16 @@ class LateWritesTest {
             openStore(pool);
             snapshotIncludesAMessageThatMovesBehindTheSearch();
         }
+    }
+
+    private void postponementDoesNotOverwriteAReplacementThatHasStarted() {
+        CallTransaction replaced = begin(start(send("name", "replaced")));
+        StoredMessage replacement = start(send("name", "replacement"));
+
+        assertThat(this.store.commitMessages(replaced.postpone().messages())).isTrue();
+
+        assertThat(this.store.messages().exists(replacement)).isTrue();
+        this.jdbc.update("delete from PROCESSHUB_MESSAGE");
     }
 
     private void snapshotIncludesAMessageThatMovesBehindTheSearch() {
