@@ -171,11 +171,14 @@ final class Settling {
         this.simulation.network().calm();
         this.simulation.run(CALM);
         this.audit.compareAll();
+        this.setup.setReliableExports(false);
     }
 
     private void awaitConvergence() {
         Instant begin = this.scheduler.now();
         do {
+            // A child whose export keeps failing rightly stays where it is.
+            this.setup.setReliableExports(this.scheduler.now().isAfter(begin.plus(QUIET.dividedBy(2))));
             releaseQuarantined();
             this.simulation.run(CHECK_INTERVAL);
         }

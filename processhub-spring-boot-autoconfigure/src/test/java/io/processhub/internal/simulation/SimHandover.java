@@ -65,7 +65,7 @@ final class SimHandover {
         if (this.node.isPaused()) {
             this.scheduler.after(this.scheduler.millis(50, 100), () -> export(child));
         }
-        else if (this.simulation.setup().isChildDifficult(0.1)) {
+        else if (this.simulation.setup().doesExportFail()) {
             reject(child, false);
         }
         else if (!child.isUp()) {

@@ -71,6 +71,8 @@ final class SimSettings {
 
     private boolean calmChildren;
 
+    private boolean reliableExports;
+
     private Duration mapDelay = Duration.ZERO;
 
     private LeaseSettings lease = LeaseSettings.DEFAULT;
@@ -241,6 +243,14 @@ final class SimSettings {
      */
     boolean isChildDifficult(double chance) {
         return !this.calmChildren && this.scheduler.chance(chance);
+    }
+
+    void setReliableExports(boolean reliable) {
+        this.reliableExports = reliable;
+    }
+
+    boolean doesExportFail() {
+        return isChildDifficult(0.1) && !this.reliableExports;
     }
 
     /**
