@@ -150,33 +150,21 @@ final class RandomFaults {
 
     /** Crash a member, and sometimes a second one at the same time. */
     private void crash(SimNode node) {
-        if (mayDepart(node)) {
+        if (othersStay(node)) {
             this.simulation.crash(node);
             SimNode next = any(this.simulation.alive());
-            if (this.random.nextBoolean() && mayDepart(next)) {
+            if (this.random.nextBoolean() && othersStay(next)) {
                 this.simulation.crash(next);
             }
         }
     }
 
-    private boolean mayDepart(SimNode node) {
-        return this.simulation.alive().stream().anyMatch((other) -> other != node && other.isStaying())
-                && !isOnlyLinkToTheVoters(node);
-    }
-
-    /**
-     * Return whether a member is the oldest on a side that has never heard of the voters.
-     * Without it, the others have started in isolation, and may create a second voter
-     * set.
-     */
-    private boolean isOnlyLinkToTheVoters(SimNode node) {
-        List<SimNode> side = node.side().alive();
-        return this.simulation.setup().isQuorate() && this.simulation.sides().isSplit() && side.indexOf(node) == 0
-                && this.simulation.voterSets().isUnknownTo(side);
+    private boolean othersStay(SimNode node) {
+        return this.simulation.alive().stream().anyMatch((other) -> other != node && other.isStaying());
     }
 
     private void restart(SimNode node) {
-        if (mayDepart(node)) {
+        if (othersStay(node)) {
             this.simulation.restart(node);
         }
     }
@@ -206,7 +194,7 @@ final class RandomFaults {
     }
 
     void leave(SimNode node) {
-        if (mayDepart(node)) {
+        if (othersStay(node)) {
             this.simulation.note("drain " + node.name());
             node.drain();
         }

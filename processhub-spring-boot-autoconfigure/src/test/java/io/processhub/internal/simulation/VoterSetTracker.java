@@ -3,7 +3,6 @@ package io.processhub.internal.simulation;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,13 +27,7 @@ final class VoterSetTracker {
 
     private final TreeSet<VoterSet> all = new TreeSet<>(BY_TERM);
 
-    /** The members that have been told that a voter set exists. */
-    private final Set<SimNode> told = new HashSet<>();
-
     void onReceived(SimNode node, Message message) {
-        if (message instanceof Message.Hello hello && hello.knowsVoters()) {
-            this.told.add(node);
-        }
         VoterSet electorate = in(message);
         if (electorate != null) {
             this.all.add(electorate);
@@ -83,11 +76,6 @@ final class VoterSetTracker {
         Set<String> here = alive.stream().map((node) -> node.id().address()).collect(Collectors.toSet());
         return latest(alive).filter((known) -> known.term().equals(this.all.last().term())).isPresent()
                 && this.all.stream().allMatch((electorate) -> here.containsAll(electorate.voters().keySet()));
-    }
-
-    /** Return whether none of the members has ever heard of a voter set. */
-    boolean isUnknownTo(Collection<SimNode> members) {
-        return members.stream().noneMatch((node) -> this.told.contains(node) || this.latest.containsKey(node));
     }
 
     /** Return whether every member that knew a voter set is down. */
