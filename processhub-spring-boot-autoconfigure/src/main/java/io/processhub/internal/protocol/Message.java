@@ -43,9 +43,11 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
      * @param informed whether the sender has all registry records that existed when it
      * joined
      * @param profile the sender's settings, and whether moves are paused
+     * @param suspectsVoters whether the sender knows no voter set, but must assume that
+     * one exists behind a partition
      */
     record Hello(Member member, boolean reply, boolean knowsVoters, boolean missesMember, boolean informed,
-            MemberProfile profile) implements Message {
+            MemberProfile profile, boolean suspectsVoters) implements Message {
     }
 
     /** Announces that the sender is leaving permanently. */

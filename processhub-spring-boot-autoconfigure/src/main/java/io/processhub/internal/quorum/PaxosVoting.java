@@ -125,15 +125,6 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Return whether a voter set may exist that this member does not know. If so, no
-     * initial voter set may be created, even if the members that know the existing one
-     * are unreachable.
-     */
-    boolean isMissingVoterSet() {
-        return voterSet() == null && (knowsVoterSetExists() || this.member.membership().hasMissedOlderNode());
-    }
-
-    /**
      * Give the Paxos promise: reject all proposals whose ballot is lower than the given
      * one.
      * @param latest the voter set that the proposer intends to replace, or {@code null}

@@ -241,7 +241,8 @@ public final class QuorumStatus {
         else if (!this.everHeld && !this.warned && !this.member.now().isBefore(this.missingSince.plus(WARNING_DELAY))) {
             this.warned = true;
             this.member.warn("No quorum has been reached since this member started: " + published().lack()
-                    + ". No children will run on this member until there is a quorum." + describeSilentVoters());
+                    + ". No children will run on this member until there is a quorum." + describeSilentVoters()
+                    + describeUnknownVoters());
         }
         return before != this.held;
     }
@@ -317,6 +318,13 @@ public final class QuorumStatus {
     private String describeSilentVoters() {
         List<String> silent = this.voting.without(this.lease.responsiveVoters());
         return silent.isEmpty() ? "" : " Unresponsive voters: " + silent;
+    }
+
+    private String describeUnknownVoters() {
+        return (this.voting.isMissingVoterSet() && !this.voting.isArbitrated())
+                ? " Older members may be running children behind a partition. If they are permanently down,"
+                        + " use the operation reset-cluster-size."
+                : "";
     }
 
 }

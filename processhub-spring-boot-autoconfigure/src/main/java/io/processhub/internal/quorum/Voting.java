@@ -3,10 +3,15 @@ package io.processhub.internal.quorum;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 import io.processhub.Member;
+import io.processhub.MemberId;
 import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.MembershipView;
+import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
@@ -24,6 +29,9 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
     private Instant adoptedAt = Instant.MIN;
 
     private boolean missed;
+
+    /** The members whose latest hello said that they suspect a voter set. */
+    private final Set<MemberId> suspecting = new HashSet<>();
 
     private ConnectedVoters connected = new ConnectedVoters(null, List.of(), List.of());
 
@@ -90,10 +98,37 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
     }
 
     /**
-     * Record that a voter set exists, although this member may not have received it yet.
+     * Return whether this member knows no voter set, but has lost an older node that may
+     * know one. This member inherits the suspicion of another only when that member has
+     * left. Until then, a late hello from the older node may still end it.
      */
-    public void markVoterSetExists() {
-        this.missed = true;
+    public boolean suspectsVoterSet() {
+        MembershipView view = this.member.membership();
+        return this.required && this.voterSet == null
+                && (view.hasMissedOlderNode() || !this.suspecting.stream().allMatch(view::isPresent));
+    }
+
+    /**
+     * Record what another member knows or suspects about the existence of a voter set.
+     */
+    public void onHello(Message.Hello hello) {
+        this.missed |= hello.knowsVoters();
+        if (hello.suspectsVoters()) {
+            this.suspecting.add(hello.member().id());
+        }
+        else {
+            this.suspecting.remove(hello.member().id());
+        }
+    }
+
+    /**
+     * Return whether a voter set may exist that this member does not know. If so, no
+     * initial voter set may be created, even if the members that know the existing one
+     * are unreachable.
+     */
+    boolean isMissingVoterSet() {
+        return this.voterSet == null
+                && (this.missed || !this.suspecting.isEmpty() || this.member.membership().hasMissedOlderNode());
     }
 
     /** Return the addresses of all voters except the given ones. */

@@ -101,7 +101,7 @@ public final class MembershipHandshake {
         this.member.send(node,
                 new Message.Hello(this.member.membership().self(), answer, this.voting.knowsVoterSetExists(),
                         this.registry.retention().missesMember(), this.registry.firstSync().isComplete(),
-                        this.member.membership().profile(this.member.self())));
+                        this.member.membership().profile(this.member.self()), this.voting.suspectsVoterSet()));
     }
 
     public void nodesChanged(CoordinatorInput.NodesChanged signal) {
@@ -141,9 +141,7 @@ public final class MembershipHandshake {
             return;
         }
         this.member.membership().profile(hello.member().id(), hello.profile());
-        if (hello.knowsVoters()) {
-            this.voting.markVoterSetExists();
-        }
+        this.voting.onHello(hello);
         this.member.rejoining().receive(hello, this.member.now());
         this.registry.retention().onHello(hello);
         this.registry.firstSync().onHello(hello);

@@ -242,7 +242,7 @@ public final class CoordinatorHarness {
 
     void join(Member member) {
         nodes(A, member);
-        receive(new Message.Hello(member, true, false, false, false, MemberProfile.NONE));
+        receive(new Message.Hello(member, true, false, false, false, MemberProfile.NONE, false));
     }
 
     void advance(Duration duration) {

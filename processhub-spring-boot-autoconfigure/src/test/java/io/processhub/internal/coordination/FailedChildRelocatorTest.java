@@ -104,7 +104,7 @@ class FailedChildRelocatorTest {
         Member c = CoordinatorHarness.member("c");
         CoordinatorHarness one = CoordinatorHarness.withB();
         one.receive(new CoordinatorInput.NodesChanged(A.node(), List.of(A.node(), B.node(), c.node())));
-        one.receive(new Message.Hello(c, true, false, false, false, MemberProfile.NONE));
+        one.receive(new Message.Hello(c, true, false, false, false, MemberProfile.NONE, false));
         ChildSpec spec = ownedBy(A, 100, A, c).stream()
             .filter(ownedBy(B, 100, A, B, c)::contains)
             .findFirst()

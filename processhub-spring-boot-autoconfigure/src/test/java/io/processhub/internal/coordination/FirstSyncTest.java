@@ -26,7 +26,7 @@ class FirstSyncTest {
     private final CoordinatorHarness one = CoordinatorHarness.beforeDiscovery();
 
     private static Message hello(Member member, boolean informed) {
-        return new Message.Hello(member, true, false, false, informed, MemberProfile.NONE);
+        return new Message.Hello(member, true, false, false, informed, MemberProfile.NONE, false);
     }
 
     private int syncRequestsTo(Member member) {

@@ -106,7 +106,8 @@ class LateMapResponsesTest {
 
     private void meet() {
         on(new CoordinatorInput.NodesChanged("n1", List.of("n1", "n2")));
-        on(new CoordinatorInput.Received(new Message.Hello(this.other, true, false, false, false, MemberProfile.NONE)));
+        on(new CoordinatorInput.Received(
+                new Message.Hello(this.other, true, false, false, false, MemberProfile.NONE, false)));
         later(Duration.ofSeconds(2));
     }
 
@@ -290,7 +291,8 @@ class LateMapResponsesTest {
             .toList();
         on(new CoordinatorInput.Received(new Message.Records(mine)));
         on(new CoordinatorInput.NodesChanged("n1", List.of("n1", "n2")));
-        on(new CoordinatorInput.Received(new Message.Hello(this.other, true, false, false, false, MemberProfile.NONE)));
+        on(new CoordinatorInput.Received(
+                new Message.Hello(this.other, true, false, false, false, MemberProfile.NONE, false)));
         Effect.AwaitWork stop = this.effects.stream()
             .filter(Effect.AwaitWork.class::isInstance)
             .map(Effect.AwaitWork.class::cast)
@@ -304,7 +306,7 @@ class LateMapResponsesTest {
         assertThat(transfer.commands().getFirst()).isInstanceOf(RegistryCommand.Transfer.class);
         // The other member starts to drain, so the child belongs here again.
         on(new CoordinatorInput.Received(new Message.Hello(this.other.withStatus(Member.Status.DRAINING), true, false,
-                false, false, MemberProfile.NONE)));
+                false, false, MemberProfile.NONE, false)));
         later(Duration.ofSeconds(8));
         on(new CoordinatorInput.MapFailed(transfer.call(), "no answer within 8 s"));
         boolean startedHere = later(Duration.ofSeconds(3)).stream()

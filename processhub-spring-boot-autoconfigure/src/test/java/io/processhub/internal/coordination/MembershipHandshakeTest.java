@@ -27,7 +27,8 @@ class MembershipHandshakeTest {
     private static final Member C = CoordinatorHarness.member("c");
 
     private static CoordinatorInput hello(Member member) {
-        return new CoordinatorInput.Received(new Message.Hello(member, true, false, false, false, MemberProfile.NONE));
+        return new CoordinatorInput.Received(
+                new Message.Hello(member, true, false, false, false, MemberProfile.NONE, false));
     }
 
     @Test

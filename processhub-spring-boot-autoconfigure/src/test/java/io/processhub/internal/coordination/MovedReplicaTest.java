@@ -52,7 +52,7 @@ class MovedReplicaTest {
         CoordinatorHarness one = CoordinatorHarness
             .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
         one.nodes(A, B, C);
-        one.receive(new Message.Hello(C, true, false, false, false, MemberProfile.NONE));
+        one.receive(new Message.Hello(C, true, false, false, false, MemberProfile.NONE, false));
         one.receiveRecord(
                 new ChildRecord(SPEC, 11, 1, List.of(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)), 7, 0));
         one.takeAll();
@@ -74,7 +74,7 @@ class MovedReplicaTest {
         CoordinatorHarness one = CoordinatorHarness
             .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new HotSwap(true));
         one.nodes(A, B, C);
-        one.receive(new Message.Hello(C, true, false, false, false, MemberProfile.NONE));
+        one.receive(new Message.Hello(C, true, false, false, false, MemberProfile.NONE, false));
         ChildRecord row = new ChildRecord(SPEC, 11, 1, List.of(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)),
                 7, 0);
         one.receiveRecord(row);

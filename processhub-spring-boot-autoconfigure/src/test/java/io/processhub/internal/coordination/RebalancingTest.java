@@ -48,7 +48,7 @@ class RebalancingTest {
         one.join(B);
         one.tickAfter(Duration.ofMillis(800));
         one.nodes(A, B, C);
-        one.receive(new Message.Hello(C, true, false, false, false, MemberProfile.NONE));
+        one.receive(new Message.Hello(C, true, false, false, false, MemberProfile.NONE, false));
         one.tickAfter(Duration.ofMillis(800));
         assertThat(one.isRedistributing()).isTrue();
         one.tickAfter(Duration.ofMillis(800));

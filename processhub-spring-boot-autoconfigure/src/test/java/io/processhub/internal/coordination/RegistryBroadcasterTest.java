@@ -77,7 +77,8 @@ class RegistryBroadcasterTest {
         on(new CoordinatorInput.NodesChanged(this.self.node(), this.members.stream().map(Member::node).toList()));
         this.members.stream()
             .skip(1)
-            .forEach((member) -> receive(new Message.Hello(member, true, false, false, false, MemberProfile.NONE)));
+            .forEach((member) -> receive(
+                    new Message.Hello(member, true, false, false, false, MemberProfile.NONE, false)));
     }
 
     /** Let a map scan find a new record, which the member then broadcasts. */

@@ -116,7 +116,7 @@ class StandbyTest {
             .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new HotSwap(true));
         Member c = CoordinatorHarness.member("c");
         leaving.nodes(A, B, c);
-        leaving.receive(new Message.Hello(c, true, false, false, false, MemberProfile.NONE));
+        leaving.receive(new Message.Hello(c, true, false, false, false, MemberProfile.NONE, false));
         leaving.receiveRecord(row(claim(A, 11, Role.ACTIVE), claim(B, 10, Role.PASSIVE)));
         leaving.receive(new CoordinatorInput.ChildUp(SPEC.key(), 11, 1));
         leaving.receive(new CoordinatorInput.Drain(false));
@@ -171,7 +171,7 @@ class StandbyTest {
                     new ChildRecord(spec, 11, 1, List.of(claim(A, 10, role), claim(B, 11, Role.ACTIVE)), 7, 0)));
         one.takeAll();
         Member heavier = B.withWeight(2);
-        one.receive(new Message.Hello(heavier, true, false, false, false, MemberProfile.NONE));
+        one.receive(new Message.Hello(heavier, true, false, false, false, MemberProfile.NONE, false));
         one.completeMapCalls();
         return CoordinatorHarness.ownedBy(A, CHILDREN, A, heavier);
     }

@@ -80,7 +80,7 @@ class TakeoversFirstTest {
     private static void joins(CoordinatorHarness one) {
         one.takeAll();
         one.nodes(A, B, C);
-        one.receive(new Message.Hello(C, true, false, false, false, MemberProfile.NONE));
+        one.receive(new Message.Hello(C, true, false, false, false, MemberProfile.NONE, false));
     }
 
     private static List<ChildKey> owned() {

@@ -73,7 +73,7 @@ class TransientFaultsTest {
     void helloAfterGoodbyeDoesNotReaddTheMember() {
         CoordinatorHarness one = CoordinatorHarness.withB();
         one.receive(new Message.Goodbye(B.id()));
-        one.receive(new Message.Hello(B, false, false, false, true, MemberProfile.NONE));
+        one.receive(new Message.Hello(B, false, false, false, true, MemberProfile.NONE, false));
         assertThat(one.membersByAge()).extracting(Member::id).containsExactly(A.id());
     }
 
@@ -109,7 +109,8 @@ class TransientFaultsTest {
         pass(one, Duration.ofSeconds(20));
         assertThat(one.take(Effect.StopChild.class)).isEmpty();
         one.nodes(A, B, CoordinatorHarness.member("c"));
-        one.receive(new Message.Hello(CoordinatorHarness.member("c"), true, false, false, false, MemberProfile.NONE));
+        one.receive(new Message.Hello(CoordinatorHarness.member("c"), true, false, false, false, MemberProfile.NONE,
+                false));
         pass(one, Duration.ofSeconds(5));
         assertThat(one.take(Effect.StopChild.class)).as("moves to the new member").isNotEmpty();
     }

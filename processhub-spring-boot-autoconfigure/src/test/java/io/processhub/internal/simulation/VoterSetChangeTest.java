@@ -8,6 +8,8 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.DynamicQuorum;
@@ -16,6 +18,8 @@ import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -110,6 +114,100 @@ class VoterSetChangeTest {
             stage.simulation().sides().merge();
             stage.awaitQuorum(stage.a(), d, e);
         });
+    }
+
+    /**
+     * As in the previous test, but the member that lost the older one is replaced twice.
+     * None of its successors has ever seen the older member.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void successorsOfAMemberThatLostASilentOlderMemberDoNotCreateAVoterSet(boolean gracefully) {
+        for (PartitionToleranceStrategy tolerance : List.of(new DynamicQuorum(51, Duration.ofSeconds(30)),
+                new MajorityQuorum(1, false))) {
+            Seeds.run(SEEDS, (seed) -> {
+                ScenarioCluster stage = alone(seed, tolerance);
+                SimNode last = joinAndLoseTheOldest(stage);
+                for (int i = 0; i < 2; i++) {
+                    SimNode former = last;
+                    last = joinBeside(stage, former);
+                    if (gracefully) {
+                        leave(stage, former);
+                    }
+                    else {
+                        stage.simulation().kill(former);
+                    }
+                    stage.advance(10_000);
+                }
+                SimNode second = joinBeside(stage, last);
+                stage.advance(10_000);
+                assertThat(Stream.of(last, second)).as("with a quorum, seed %d", seed)
+                    .noneMatch((node) -> node.quorum().held());
+                assertThat(stage.a().active()).as("active, seed %d", seed).containsKey(KEY);
+                stage.simulation().sides().merge();
+                stage.awaitQuorum(stage.a(), last, second);
+            });
+        }
+    }
+
+    /** The silent member was not partitioned but dead, which the others cannot know. */
+    @Test
+    void resetEndsTheWaitForASilentOlderMember() {
+        Seeds.run(SEEDS, (seed) -> {
+            ScenarioCluster stage = alone(seed);
+            SimNode d = joinAndLoseTheOldest(stage);
+            stage.simulation().kill(stage.a());
+            SimNode e = joinBeside(stage, d);
+            SimNode f = joinBeside(stage, d);
+            leave(stage, d);
+            assertThat(Stream.of(e, f)).as("with a quorum, seed %d", seed).noneMatch((node) -> node.quorum().held());
+            stage.advance(60_000);
+            assertThat(stage.simulation().trace())
+                .anyMatch((line) -> line.contains(e.name()) && line.contains("reset-cluster-size"));
+            e.signal(new CoordinatorInput.ResetClusterSize(2));
+            stage.awaitQuorum(e, f);
+        });
+    }
+
+    /**
+     * The hello of a member that crashed during a cold start arrives after the news of
+     * its crash, and after its receiver has told a newer member of its suspicion.
+     */
+    @Test
+    void lateHelloEndsTheSuspicionOfEveryMember() {
+        Seeds.run(SEEDS, (seed) -> {
+            ScenarioCluster stage = alone(seed);
+            stage.simulation().kill(stage.a());
+            stage.advance(15_000);
+            SimNode d = stage.simulation().join();
+            SimNode e = stage.simulation().join();
+            boolean[] suspected = new boolean[1];
+            stage.simulation().network().delayRule((from, _, message) -> {
+                suspected[0] |= message instanceof Message.Hello hello && hello.suspectsVoters();
+                return (from == d) ? Duration.ofSeconds(3) : Duration.ZERO;
+            });
+            stage.advance(20);
+            stage.simulation().kill(d);
+            stage.advance(1000);
+            SimNode f = joinBeside(stage, e);
+            assertThat(suspected[0]).as("suspected, seed %d", seed).isTrue();
+            stage.awaitQuorum(e, f);
+        });
+    }
+
+    private static SimNode joinAndLoseTheOldest(ScenarioCluster stage) {
+        stage.a().pause(Duration.ofMillis(300));
+        SimNode node = stage.simulation().join();
+        stage.simulation().sides().split(List.of(stage.a()), 5, 10);
+        stage.advance(10_000);
+        return node;
+    }
+
+    private static SimNode joinBeside(ScenarioCluster stage, SimNode other) {
+        SimNode node = stage.simulation().join();
+        assertThat(node.side()).isSameAs(other.side());
+        stage.advance(1000);
+        return node;
     }
 
     /**
