@@ -123,9 +123,9 @@
  * <li>The initial voter set is created by a majority of the largest membership seen so
  * far. A member does not create one if it has learned that one exists, or if a node that
  * joined before it left without introducing itself. It tells newer members of either, so
- * that they do not create one after it has left. If such a node crashes during the very
- * first start of the cluster, the others wait for {@code resetClusterSize}. Members that
- * have never been in contact may each create a voter set.</li>
+ * that they do not create one after it has left. If such a node has left permanently
+ * during a cold start, the others wait for {@code resetClusterSize}. Members that have
+ * never been in contact may each create a voter set.</li>
  * <li>After a pause, the oldest member proposes no change for one more lease duration,
  * because members that it still lists may have left in the meantime.</li>
  * <li>A member that can reach the oldest member but too few others requests its own

@@ -40,6 +40,11 @@ public final class MembershipHandshake {
     private List<Member> notifiedMembers;
 
     /**
+     * Whether this member suspected a voter set when it last broadcast a change of that.
+     */
+    private boolean suspectedVoterSet;
+
+    /**
      * Create an instance.
      * @param changed called after members have joined, left or changed
      */
@@ -269,6 +274,12 @@ public final class MembershipHandshake {
      * Publish the membership changes since the last call and notify the other components.
      */
     public void publishChanges() {
+        if (this.suspectedVoterSet != this.voting.suspectsVoterSet()) {
+            // The others inherit a suspicion if this member leaves, so it must be
+            // current.
+            this.suspectedVoterSet = !this.suspectedVoterSet;
+            broadcastHello();
+        }
         List<Member> before = this.notifiedMembers;
         if (!before.equals(this.member.membership().members())) {
             updatePlace();

@@ -171,13 +171,14 @@ class VoterSetChangeTest {
 
     /**
      * The hello of a member that crashed during a cold start arrives after the news of
-     * its crash, and after its receiver has told a newer member of its suspicion.
+     * its crash, and after its receiver has told a newer member of its suspicion. The
+     * receiver then crashes too, so the newer member must already know of the hello.
      */
     @Test
     void lateHelloEndsTheSuspicionOfEveryMember() {
         Seeds.run(SEEDS, (seed) -> {
-            ScenarioCluster stage = alone(seed);
-            stage.simulation().kill(stage.a());
+            ScenarioCluster stage = new ScenarioCluster(seed, new StaticQuorum(3, false));
+            List.of(stage.a(), stage.b(), stage.c()).forEach(stage.simulation()::kill);
             stage.advance(15_000);
             SimNode d = stage.simulation().join();
             SimNode e = stage.simulation().join();
@@ -191,7 +192,30 @@ class VoterSetChangeTest {
             stage.advance(1000);
             SimNode f = joinBeside(stage, e);
             assertThat(suspected[0]).as("suspected, seed %d", seed).isTrue();
-            stage.awaitQuorum(e, f);
+            stage.advance(2000);
+            stage.simulation().kill(e);
+            stage.advance(1000);
+            stage.awaitQuorum(f, joinBeside(stage, f), joinBeside(stage, f));
+        });
+    }
+
+    /** The newest member cannot reach the one that lost the older member. */
+    @Test
+    void inheritedSuspicionIsAnnouncedAtOnce() {
+        Seeds.run(SEEDS, (seed) -> {
+            ScenarioCluster stage = alone(seed);
+            SimNode d = joinAndLoseTheOldest(stage);
+            SimNode e = joinBeside(stage, d);
+            SimNode f = stage.simulation().join();
+            stage.simulation().network().cut(d, f, Duration.ofSeconds(60));
+            stage.advance(12_000);
+            for (SimNode node : List.of(d, e)) {
+                stage.simulation().kill(node);
+                stage.advance(1000);
+            }
+            SimNode g = joinBeside(stage, f);
+            stage.advance(10_000);
+            assertThat(Stream.of(f, g)).as("with a quorum, seed %d", seed).noneMatch((node) -> node.quorum().held());
         });
     }
 
