@@ -181,6 +181,17 @@ class StateCopyTest {
         assertThat(opened.hasContent()).isEqualTo(resumed);
     }
 
+    /** The first instance of the new start failed before it had opened the entry. */
+    @ParameterizedTest
+    @ValueSource(longs = { 50, 150 })
+    void restartedInstanceDiscardsAStateThatBeganBeforeAKnownStop(long stoppedAt) {
+        StateCopy opened = StateCopy.apply(
+                new StateCommand.Open(
+                        new StateClaim(KEY, 8, 900, new Lineage(200, 0, 2, 1, false).startedAs(true, stoppedAt))),
+                this.real);
+        assertThat(opened.hasContent()).isEqualTo(stoppedAt < this.real.lineage().origin());
+    }
+
     @Test
     void newStartReportsThatItReplacesAStateUnlessAStopPrecededIt() {
         assertThat(startAgain(this.real, 0).discarded()).isTrue();
