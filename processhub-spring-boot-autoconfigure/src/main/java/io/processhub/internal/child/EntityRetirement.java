@@ -88,7 +88,7 @@ final class EntityRetirement {
     }
 
     /**
-     * Acknowledge a deletion once a crash cannot bring the entity back. Another call that
+     * Acknowledge a deletion once no range can bring the entity back. Another call that
      * has deleted it must not time out, because its own changes are committed, so it
      * waits for at most half of its remaining time. A message has no caller, and its row
      * was deleted with the entity, so there is no acknowledgment to delay.
