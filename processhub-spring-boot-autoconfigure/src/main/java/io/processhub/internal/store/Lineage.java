@@ -69,6 +69,14 @@ public record Lineage(long origin, long deletedAt, int opener, int cluster, bool
         return this.cluster == other.cluster && other.origin > 0 && other.origin < this.stoppedAt;
     }
 
+    /**
+     * Like {@link #followsStopOf}, but not if the other history seemed to begin before
+     * its own stop. The clocks then differed, and both may follow the same stop.
+     */
+    boolean certainlyFollowsStopOf(Lineage other) {
+        return followsStopOf(other) && other.stoppedAt < other.origin;
+    }
+
     /** Return whether this history follows a deletion or a stop of the other one. */
     public boolean ends(Lineage other) {
         return other.predates(this.deletedAt) || followsStopOf(other);

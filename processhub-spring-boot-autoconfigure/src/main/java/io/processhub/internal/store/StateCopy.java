@@ -126,7 +126,7 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
         }
         // A child that has already run keeps the state of another start only if two sides
         // or clusters may have started it and then merged.
-        boolean stopped = claim.onlyStart() || claim.lineage().followsStopOf(this.lineage)
+        boolean stopped = claim.onlyStart() || claim.lineage().certainlyFollowsStopOf(this.lineage)
                 || claim.lineage().leased() && claim.lineage().cluster() == this.lineage.cluster();
         if (this.startId != claim.startId() && (stopped || !claim.lineage().resumed() || this.lineage.cluster() == 0)) {
             return of(StoredState.opened(null, claim.startId(), claim.epoch()), claim.lineage());

@@ -192,6 +192,18 @@ class StateCopyTest {
         assertThat(opened.hasContent()).isEqualTo(stoppedAt < this.real.lineage().origin());
     }
 
+    /**
+     * A member whose clock was ahead recorded the stop. A merge has since given the state
+     * the start ID of the other side.
+     */
+    @Test
+    void restartedInstanceKeepsAStateThatFollowsTheSameStop() {
+        StateCopy own = StateCopy.of(new StoredState(7, 900, 1, new byte[] { 42 }),
+                new Lineage(200, 0, 2, 1, false).startedAs(false, 260));
+        StateClaim claim = new StateClaim(KEY, 8, 901, new Lineage(400, 0, 2, 1, false).startedAs(true, 260));
+        assertThat(StateCopy.apply(new StateCommand.Open(claim), own).bytes()).containsExactly(42);
+    }
+
     @Test
     void newStartReportsThatItReplacesAStateUnlessAStopPrecededIt() {
         assertThat(startAgain(this.real, 0).discarded()).isTrue();
