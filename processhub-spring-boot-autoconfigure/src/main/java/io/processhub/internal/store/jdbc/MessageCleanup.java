@@ -141,6 +141,8 @@ final class MessageCleanup {
             session.update(this.table.delete(session, part));
         }
         session.commit();
+        // Otherwise the next query would open a transaction before the next purge begins.
+        session.reset();
         return slots.size();
     }
 

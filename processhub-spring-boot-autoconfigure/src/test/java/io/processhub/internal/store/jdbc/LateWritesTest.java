@@ -117,6 +117,7 @@ class LateWritesTest {
             this.jdbc.update("delete from PROCESSHUB_MESSAGE");
         }
         postponementDoesNotOverwriteAReplacementThatHasStarted();
+        onePurgeDeletesSeveralKindsOfRows();
         try (SmallSizes _ = SmallSizes.inJvm(Map.of("MessageSearch.PAGE", 10));
                 HubConnectionPool pool = new HubConnectionPool(database, new PrimaryServer(), () -> database,
                         new HubConnectionPool.Settings(1, TestApplications.LONG, Duration.ofHours(1)))) {
@@ -134,6 +135,21 @@ class LateWritesTest {
 
         assertThat(this.store.messages().exists(replacement)).isTrue();
         this.jdbc.update("delete from PROCESSHUB_MESSAGE");
+    }
+
+    private void onePurgeDeletesSeveralKindsOfRows() {
+        assertThat(this.store.messages().discard(send("discarded", "discarded"), 2)).isTrue();
+        CallTransaction delivery = begin(start(send("name", "delivered")));
+        assertThat(this.store.commitMessages(delivery.finish(null).messages())).isTrue();
+        assertThat(this.jdbc.queryForList("select distinct queue from PROCESSHUB_MESSAGE")).hasSize(2);
+
+        assertThat(this.store.purgeExpired()).isFalse();
+
+        assertThat(this.jdbc.queryForList("select id from PROCESSHUB_MESSAGE", String.class))
+            .as("the name, which is purged after its position")
+            .containsExactly("delivered");
+        assertThat(this.store.purgeExpired()).isFalse();
+        assertThat(this.jdbc.queryForList("select id from PROCESSHUB_MESSAGE")).isEmpty();
     }
 
     private void snapshotIncludesAMessageThatMovesBehindTheSearch() {

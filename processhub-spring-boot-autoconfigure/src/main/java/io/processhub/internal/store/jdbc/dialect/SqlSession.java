@@ -353,6 +353,7 @@ public class SqlSession {
         if (this.inTransaction) {
             endTransaction();
             restoreIdleTime();
+            this.inTransaction = false;
         }
         if (this.ownIsolation != null) {
             this.connection.setTransactionIsolation(this.ownIsolation);
