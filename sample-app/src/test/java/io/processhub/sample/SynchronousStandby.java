@@ -16,6 +16,8 @@ final class SynchronousStandby implements AutoCloseable {
     SynchronousStandby(PostgresServer primary) {
         primary.configure("synchronous_commit = remote_apply");
         this.standby = primary.startReplica(true);
+        // A standby that catches up could otherwise cancel the query that resumed it.
+        this.standby.configure("max_standby_streaming_delay = -1");
     }
 
     /** Make commits take 1 to 3 s for the given time. The delay changes every 3 s. */
