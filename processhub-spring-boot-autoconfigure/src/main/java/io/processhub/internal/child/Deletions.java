@@ -22,6 +22,18 @@ public interface Deletions {
         return CompletableFuture.completedFuture(true);
     }
 
+    /**
+     * Return whether a registry record is enough to keep an entity working, so that the
+     * record must not outlast its deletion.
+     */
+    default boolean dependsOnRecord(ChildKey child) {
+        return false;
+    }
+
+    /** Record that the last callbacks of a child's bean are about to run. */
+    default void destroying(ChildKey child) {
+    }
+
     /** Return whether a call has caused the current activation of a tracked entity. */
     default boolean isCalled(ChildKey entity) {
         return false;

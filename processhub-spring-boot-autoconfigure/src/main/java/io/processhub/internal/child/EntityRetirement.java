@@ -88,8 +88,8 @@ final class EntityRetirement {
     }
 
     /**
-     * Acknowledge a deletion once no range can bring the entity back. Another call that
-     * has deleted it must not time out, because its own changes are committed, so it
+     * Acknowledge a deletion once no takeover can bring the entity back. Another call
+     * that has deleted it must not time out, because its own changes are committed, so it
      * waits for at most half of its remaining time. A message has no caller, and its row
      * was deleted with the entity, so there is no acknowledgment to delay.
      */
@@ -101,7 +101,7 @@ final class EntityRetirement {
         else if (call.command() == HubCommand.DELETE) {
             pending.thenAcceptAsync((recorded) -> call.reply(recorded ? result : CallResult.Failed.of(
                     ChildCallException.Reason.CHILD_STOPPED,
-                    "the deletion was not confirmed, because the entity's range ended on this member or could not record it")),
+                    "the deletion was not confirmed, because this member lost its claim on the entity or could not record it")),
                     pending.isDone() ? Runnable::run : Threads.virtual("processhub-confirm")::start);
         }
         else {
@@ -171,6 +171,11 @@ final class EntityRetirement {
             call.fail(ChildCallException.Reason.CHILD_STOPPED,
                     "the deletion was not confirmed: " + FailureText.withRoot(ex));
         }
+    }
+
+    /** Return whether the entity is deleted, and would run again if its record moved. */
+    boolean endsRecord() {
+        return this.deletion != null && this.host.supervisor().deletions().dependsOnRecord(this.child.key());
     }
 
     /** Return whether this entity could not be activated, and has not been deleted. */

@@ -43,6 +43,7 @@ import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.transaction.UnitOfWork;
+import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.restart.ExitReason;
@@ -363,9 +364,22 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * keep that memory for as long as it runs.
      */
     public void start() {
+        if (needsFirstCall()) {
+            begin();
+            return;
+        }
         CompletionStage<?> loaded = this.acting.prefetchState();
-        this.unsubscribe = this.host.types().subscribe(this.start.spec().type(), this);
+        subscribe();
         loaded.whenComplete((state, failure) -> begin());
+    }
+
+    /** The request for a new start may be older than the entity's deletion. */
+    private boolean needsFirstCall() {
+        return this.start.requested() && this.host.supervisor().deletions().dependsOnRecord(key());
+    }
+
+    private void subscribe() {
+        this.unsubscribe = this.host.types().subscribe(type(), this);
     }
 
     private synchronized boolean markBegun() {
@@ -538,6 +552,13 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         ChildTypes.Instance instance = detached;
         ExitReason reason = new ExitReason.Stopped();
         try {
+            if (instance == null && needsFirstCall()) {
+                if (!this.mailbox.awaitFirstCall(ChildClient.TIMEOUT)) {
+                    reason = new ExitReason.Completed();
+                    return reason;
+                }
+                subscribe();
+            }
             if (instance == null) {
                 try (Execution _ = enter(Kind.LIFECYCLE, "its initialization")) {
                     instance = create();
@@ -657,6 +678,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         ExitReason reason = reason(thrown);
         endRun(reason);
         this.mailbox.end(grace);
+        EntityRetirement retiring = this.retirement;
+        if (retiring != null && retiring.endsRecord()) {
+            return new ExitReason.Completed();
+        }
         if (this.executionState.phase() != ExecutionState.Phase.FROZEN || !freezing().handOverOrResume()) {
             return reason;
         }

@@ -21,6 +21,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.range.LocalRanges;
+import io.processhub.internal.range.RecordDeletions;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.RejectedCommandsException;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,8 @@ final class EffectExecutor {
 
     private final LocalRanges ranges;
 
+    private final RecordDeletions deletions;
+
     private final ChildThreads threads;
 
     private final CheckpointCleaner checkpointCleaner;
@@ -71,6 +74,7 @@ final class EffectExecutor {
         this.requests = member.requests();
         this.drained = drained;
         this.ranges = hosting.ranges();
+        this.deletions = hosting.deletions();
         this.threads = hosting.threads();
         this.checkpointCleaner = new CheckpointCleaner(setup.states().store(), setup.types(), this.view.records(),
                 member.lease().isRequired());
@@ -252,6 +256,7 @@ final class EffectExecutor {
                 else {
                     this.checkpointCleaner.cleanUp(call.commands(), rows);
                     this.view.post(new CoordinatorInput.MapResponse(call.call(), rows));
+                    this.deletions.applied(call.commands(), rows);
                 }
             });
     }

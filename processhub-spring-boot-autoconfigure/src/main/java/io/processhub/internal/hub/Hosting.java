@@ -13,7 +13,6 @@ import io.processhub.internal.call.HubCalls;
 import io.processhub.internal.call.IncomingCalls;
 import io.processhub.internal.child.ChildHost;
 import io.processhub.internal.child.ChildThreads;
-import io.processhub.internal.child.Deletions;
 import io.processhub.internal.child.ShutdownFlag;
 import io.processhub.internal.entity.ChildTimers;
 import io.processhub.internal.entity.Reactivation;
@@ -31,6 +30,7 @@ import io.processhub.internal.range.EntityDirectory;
 import io.processhub.internal.range.EntityEvents;
 import io.processhub.internal.range.LocalRanges;
 import io.processhub.internal.range.RangeRules;
+import io.processhub.internal.range.RecordDeletions;
 import io.processhub.internal.state.Checkpoints;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * calls and messages that arrive for them. On a member that only calls, it stays empty,
  * but passes lookups and messages on to the workers. Thread-safe.
  */
-final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.View, Deletions {
+final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.View {
 
     private final HubSetup setup;
 
@@ -56,6 +56,8 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
     private final MessageDelivery delivery;
 
     private final MessageSender sender;
+
+    private final RecordDeletions deletions;
 
     private final ChildThreads threads;
 
@@ -81,11 +83,14 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                 new Members(member.id(), this, setup.cluster(), setup.execution().connections()),
                 new MessageIncidents(setup.listener()::messageIncident));
         this.sender = this.delivery.createSender(setup.hubId(), setup.types().json(), setup.observer());
+        RangeRules rules = new RangeRules(member.id(), member.view().records(), member.view()::membersWithSelf,
+                member.view().settings()::usesRanges);
+        this.deletions = new RecordDeletions(setup.types(), this.checkpoints.store().memory(), rules);
         this.threads = new ChildThreads(createHost(monitor, calling.progress()), member.scheduler(),
                 locator::isClaimed);
         this.drain = new Drain(setup.hubId(), member.id(), member.view().records(), this.threads, this.runningWork,
                 setup.cluster(), this::isQuiet);
-        this.entityRequests = createEntityRequests(calling.starts());
+        this.entityRequests = createEntityRequests(rules, calling.starts());
         this.registry = new StatusOverlayRegistry(member.id(), member.view().records(), this.threads,
                 this.entityRequests, () -> member.gate().isOpen() && member.view().quorum().held());
         this.checkpoints.onWritten(calling.notifications()::written);
@@ -101,13 +106,12 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                         this.setup.observer(), new ShutdownFlag()),
                 new ChildHost.Outputs(this.incoming::returnCalls, this.calls::merge, this.setup.listener(),
                         this.delivery::deliver, progress),
-                new ChildHost.Supervisor(this::onChildInput, this.member.lease(), this, this.runningWork::track));
+                new ChildHost.Supervisor(this::onChildInput, this.member.lease(), this.deletions,
+                        this.runningWork::track));
     }
 
-    private EntityRequests createEntityRequests(EntityStarts starts) {
+    private EntityRequests createEntityRequests(RangeRules rules, EntityStarts starts) {
         HubView view = this.member.view();
-        RangeRules rules = new RangeRules(this.member.id(), view.records(), view::membersWithSelf,
-                view.settings()::usesRanges);
         EntityEvents events = new EntityEvents(this.member.id(), this.setup.listener(), this.setup.cluster());
         Reactivation reactivation = new Reactivation(this.member.background(), this.calls);
         LocalRanges ranges = new LocalRanges(this.threads, rules, this.member.clock(), () -> !view.isRejoining(),
@@ -131,11 +135,6 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
     @Override
     public CompletionStage<Boolean> activateLater(ChildKey entity) {
         return ranges().activateLater(entity);
-    }
-
-    @Override
-    public CompletableFuture<Boolean> deleted(ChildKey entity) {
-        return ranges().unlist(entity);
     }
 
     @Override
@@ -194,7 +193,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
             this.member.view().post(new CoordinatorInput.Drain(true));
         }
         if (input instanceof CoordinatorInput.ChildExited exited) {
-            ranges().afterUnlisting(exited.key(), () -> this.member.view().post(input));
+            this.deletions.exited(exited.key(), () -> this.member.view().post(input));
         }
         else {
             this.member.view().post(input);
@@ -223,6 +222,10 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
 
     ChildThreads threads() {
         return this.threads;
+    }
+
+    RecordDeletions deletions() {
+        return this.deletions;
     }
 
     Drain drain() {

@@ -70,6 +70,9 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     private boolean closed;
 
+    /** Whether a call or a message has been queued. */
+    private boolean called;
+
     private int startedCalls;
 
     /**
@@ -146,6 +149,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         if (opened != null) {
             opened.prepare(call);
         }
+        this.called |= call instanceof Invocation;
         notifyAll();
         monitor();
         return this.waiting.offer(call);
@@ -347,6 +351,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     private synchronized List<MailboxWork> drain(@Nullable MailboxWork first) {
         this.closed = true;
+        notifyAll();
         Optional.ofNullable(this.startLatch).ifPresent(CallStartLatch::close);
         List<MailboxWork> all = new ArrayList<>();
         if (first != null) {
@@ -391,16 +396,25 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      * calls.
      */
     public synchronized List<MailboxWork> closeAfterFirstCall(Duration timeout) {
+        awaitFirstCall(timeout);
+        return drain(null);
+    }
+
+    /**
+     * Wait until a call or a message is queued for a bean that does not exist yet.
+     * @return {@code false} after the timeout, or if the mailbox is closed
+     */
+    public synchronized boolean awaitFirstCall(Duration timeout) {
         long end = Time.after(timeout);
         try {
-            while (this.waiting.isEmpty() && !this.closed && end - Time.nanos() > 0) {
+            while (!this.called && !this.closed && end - Time.nanos() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, end - Time.nanos());
             }
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
         }
-        return drain(null);
+        return this.called && !this.closed;
     }
 
     public synchronized boolean isClosed() {

@@ -43,9 +43,6 @@ public final class LocalRanges {
      */
     private final Map<ChildKey, RangeInstance> ranges = new ConcurrentHashMap<>();
 
-    /** The pending results of {@link #unlist}. */
-    private final Map<ChildKey, CompletableFuture<Boolean>> unlisting = new ConcurrentHashMap<>();
-
     private List<RangeInstance> lost = List.of();
 
     private final Job job = Job.onDemand(Job.TICK, "maintain the ranges", this::tick).orEvery(Duration.ofSeconds(1));
@@ -129,38 +126,6 @@ public final class LocalRanges {
             }
         }
         return declined;
-    }
-
-    /**
-     * Remove a deleted entity with its own record from the list of its converted range,
-     * and report whether that has succeeded.
-     */
-    public CompletableFuture<Boolean> unlist(ChildKey entity) {
-        ChildHost host = this.environment.threads().host();
-        if (!EntityKeys.isEntity(entity) || !host.types().worksUncalled(EntityKeys.type(entity))
-                || !rules().mayRunAlone(entity)) {
-            return CompletableFuture.completedFuture(true);
-        }
-        CompletableFuture<Boolean> result = CompletableFuture
-            .runAsync(() -> RememberedEntities.remove(host.checkpoints().store().memory(), EntityRanges.of(entity),
-                    Set.of(entity)), Threads.virtual("processhub-range")::start)
-            .handle((_, failure) -> failure == null);
-        this.unlisting.put(entity, result);
-        return result.whenComplete((_, _) -> this.unlisting.remove(entity, result));
-    }
-
-    /**
-     * Report a child's exit once it is off the list. A conversion would activate a listed
-     * entity that has no record.
-     */
-    public void afterUnlisting(ChildKey child, Runnable report) {
-        CompletableFuture<Boolean> pending = this.unlisting.get(child);
-        if (pending != null) {
-            pending.thenRun(report);
-        }
-        else {
-            report.run();
-        }
     }
 
     private void signal(CoordinatorInput input) {

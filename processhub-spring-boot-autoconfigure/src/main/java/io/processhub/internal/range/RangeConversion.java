@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -21,6 +22,7 @@ import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.StateStore;
+import io.processhub.internal.type.ChildClient;
 import org.slf4j.Logger;
 
 /**
@@ -134,9 +136,7 @@ public final class RangeConversion {
      */
     private CompletableFuture<Boolean> drain(ChildKey range) {
         List<ChildKey> entities = RememberedEntities.read(this.store, range);
-        CompletableFuture<?>[] activations = entities.stream()
-            .map((entity) -> this.reactivation.requestIfListed(entity, () -> isWaiting(entity)))
-            .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?>[] activations = entities.stream().map(this::activate).toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(activations).thenApply((_) -> {
             if (!entities.isEmpty() && this.rules.isReleased(range)) {
                 RememberedEntities.remove(this.store, range, Set.copyOf(entities));
@@ -146,12 +146,27 @@ public final class RangeConversion {
     }
 
     /**
-     * An entity with a record has been called, possibly for its deletion. The record can
-     * appear or disappear while the list is being read.
+     * An entity with a record is being called, possibly for its deletion. That call may
+     * never arrive, so the entity gets another turn if it is still listed afterward.
      */
-    private boolean isWaiting(ChildKey entity) {
-        return this.rules.view().find(entity).isEmpty() && !RememberedEntities.omits(this.store, entity)
-                && this.rules.view().find(entity).isEmpty();
+    private CompletableFuture<Boolean> activate(ChildKey entity) {
+        AtomicBoolean postponed = new AtomicBoolean();
+        return this.reactivation.requestIfListed(entity, () -> {
+            // The record can appear or disappear while the list is being read.
+            boolean hadRecord = this.rules.view().find(entity).isPresent();
+            boolean listed = !RememberedEntities.omits(this.store, entity);
+            postponed.set(listed && (hadRecord || this.rules.view().find(entity).isPresent()));
+            return listed && !postponed.get();
+        })
+            .thenCompose((activated) -> postponed.get() ? activateLater(entity)
+                    : CompletableFuture.completedFuture(activated));
+    }
+
+    private CompletableFuture<Boolean> activateLater(ChildKey entity) {
+        return new CompletableFuture<ChildKey>()
+            .completeOnTimeout(entity, ChildClient.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .thenCompose((_) -> this.reactivation.requestIfListed(entity,
+                    () -> !RememberedEntities.omits(this.store, entity)));
     }
 
 }

@@ -69,8 +69,10 @@ public final class MapCalls {
      * it was started
      * @param stoppedAt when the child was stopped before that start, or 0 if no stop is
      * known
+     * @param requested whether the claim results from a start request, even for an entity
+     * that has run before
      */
-    public record Taken(long startId, long epoch, boolean created, long stoppedAt) {
+    public record Taken(long startId, long epoch, boolean created, long stoppedAt, boolean requested) {
     }
 
     public boolean isBusy(ChildKey key) {
@@ -124,7 +126,7 @@ public final class MapCalls {
         ChildRecord known = this.view.get(create.key());
         if (known != null && known.isSettled() && !ChildTraits.of(known.key()).stateOutlivesRecord()) {
             this.taken.put(known.key(),
-                    new Taken(create.startId(), create.apply(known).epoch(), true, known.removedAt()));
+                    new Taken(create.startId(), create.apply(known).epoch(), true, known.removedAt(), true));
         }
     }
 
@@ -172,11 +174,11 @@ public final class MapCalls {
         Claim own = (row == null) ? null : row.claimOf(this.member.self());
         if (row != null && own != null
                 && (command instanceof RegistryCommand.Create || command instanceof RegistryCommand.Take)) {
-            boolean created = command instanceof RegistryCommand.Create create && create.startId() == row.startId()
-                    && !ChildTraits.of(row.key()).stateOutlivesRecord();
+            boolean requested = command instanceof RegistryCommand.Create create && create.startId() == row.startId();
+            boolean created = requested && !ChildTraits.of(row.key()).stateOutlivesRecord();
             Taken expected = this.taken.get(command.key());
             this.taken.put(command.key(), new Taken(row.startId(), own.epoch(), created,
-                    (created && expected != null) ? expected.stoppedAt() : 0));
+                    (created && expected != null) ? expected.stoppedAt() : 0, requested));
         }
         if (row != null) {
             if (this.updates.apply(row)) {

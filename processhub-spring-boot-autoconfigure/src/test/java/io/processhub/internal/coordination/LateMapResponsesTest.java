@@ -144,7 +144,7 @@ class LateMapResponsesTest {
         later(Duration.ofSeconds(2));
         assertThat(this.effects).filteredOn(Effect.StartChild.class::isInstance)
             .containsExactly(new Effect.StartChild(created.spec(), created.claims().getFirst(), 2, false,
-                    tombstone.removedAt()));
+                    tombstone.removedAt(), true));
     }
 
     @ParameterizedTest
@@ -159,7 +159,7 @@ class LateMapResponsesTest {
         later(Duration.ofSeconds(2));
         assertThat(this.effects).filteredOn(Effect.StartChild.class::isInstance)
             .containsExactly(new Effect.StartChild(created.spec(), created.claims().getFirst(), 2, false,
-                    tombstone.removedAt()));
+                    tombstone.removedAt(), true));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.processhub.internal.range;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -12,8 +13,11 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.internal.entity.Reactivation;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.store.StateStore;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.ReadOnlyStateStore;
@@ -72,6 +76,43 @@ class RangeConversionTest {
 
         view.apply(new ChildRecord(spec, 1, 3, List.of(), 1, 5));
         await().until(() -> !conversion.convert() && read.contains(range));
+    }
+
+    @Test
+    @Tag("extended")
+    void listedEntityIsActivatedIfTheCallThatStartedItNeverArrives() {
+        Member self = new Member(new MemberId("self"), "self", "self");
+        ChildKey entity = EntityKeys.of("note", "started");
+        ChildSpec range = EntityRanges.spec(entity);
+        RegistryView view = new RegistryView();
+        view.apply(new ChildRecord(range, 1, 1, List.of(), 1, 0));
+        view.apply(new ChildRecord(EntityKeys.spec(entity), 1, 1,
+                List.of(new Claim(self.id(), 1, Role.ACTIVE, Claim.State.RUNNING, 1, null)), 2, 0));
+        StateStore store = new ReadOnlyStateStore() {
+
+            @Override
+            public StoredState peek(ChildKey key) {
+                return new StoredState(1, 1, 1, ("[\"" + entity.value() + "\"]").getBytes(StandardCharsets.UTF_8));
+            }
+
+        };
+        CompletableFuture<ChildKey> called = new CompletableFuture<>();
+        BackgroundWork background = new BackgroundWork(() -> false);
+        RangeConversion conversion = new RangeConversion(
+                new RangeRules(self.id(), view, () -> List.of(self), () -> false), (_) -> true, store, () -> true,
+                (_) -> CompletableFuture.completedFuture(view.apply(new ChildRecord(range, 1, 2, List.of(), 1, 5))),
+                new Reactivation(background, (key, _, _, _) -> {
+                    called.complete(key);
+                    return new CompletableFuture<>();
+                }));
+        try {
+            conversion.convert();
+            await().until(called::isDone);
+            assertThat(called).isCompletedWithValue(entity);
+        }
+        finally {
+            background.close(new IllegalStateException("The test has ended"));
+        }
     }
 
 }
