@@ -136,7 +136,7 @@ final class SimRanges {
      * did.
      */
     boolean intercept(Effect effect) {
-        if (effect instanceof Effect.StartChild(ChildSpec spec, Claim claim, long _, boolean _, long _)
+        if (effect instanceof Effect.StartChild(ChildSpec spec, Claim claim, long _, boolean _, long _, boolean _)
                 && EntityKeys.isEntity(spec.key()) && (running(EntityRanges.of(spec.key())) != null || hosts(spec.key())
                         || !this.rules.mayRunAlone(spec.key()))) {
             this.node.later(Duration.ZERO,
