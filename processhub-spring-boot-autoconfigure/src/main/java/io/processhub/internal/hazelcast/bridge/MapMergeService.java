@@ -17,6 +17,7 @@ import com.hazelcast.internal.partition.InternalPartitionService;
 import com.hazelcast.map.impl.MapService;
 import com.hazelcast.map.impl.recordstore.RecordStore;
 import com.hazelcast.spi.impl.NodeEngine;
+import com.hazelcast.spi.impl.NodeEngineImpl;
 import com.hazelcast.spi.impl.merge.AbstractMergeRunnable;
 import com.hazelcast.spi.impl.merge.AbstractSplitBrainHandlerService;
 
@@ -26,7 +27,8 @@ import com.hazelcast.spi.impl.merge.AbstractSplitBrainHandlerService;
  * fails, it leaves that loop and discards the entries of the remaining maps.
  * <p>
  * Also lets a member finish the merge in a cluster of its own, if it cannot join the
- * target, and keeps a failing lifecycle listener from disrupting the merge.
+ * target, and keeps a failing lifecycle listener or an early join from disrupting the
+ * merge.
  */
 public final class MapMergeService implements ClusterStateListener {
 
@@ -45,6 +47,7 @@ public final class MapMergeService implements ClusterStateListener {
             this.merging = event.getState() == LifecycleState.MERGING;
             if (this.merging) {
                 install(node);
+                disconnectIfMaster(node);
             }
         });
     }
@@ -70,6 +73,17 @@ public final class MapMergeService implements ClusterStateListener {
     public void onClusterStateChange(ClusterState state) {
         if (state == ClusterState.FROZEN) {
             LifecycleListeners.guard(this.lifecycle);
+        }
+    }
+
+    /**
+     * Hazelcast forgets its cluster before it closes its connections. In between, a late
+     * response to a master's merge check could make it join on a closing connection, and
+     * the merge would stall for a minute.
+     */
+    private static void disconnectIfMaster(NodeEngine node) {
+        if (node.getClusterService().isMaster()) {
+            ((NodeEngineImpl) node).getNode().getServer().stop();
         }
     }
 
