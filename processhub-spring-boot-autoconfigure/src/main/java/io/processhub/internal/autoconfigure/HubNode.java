@@ -3,6 +3,8 @@ package io.processhub.internal.autoconfigure;
 import java.util.List;
 import java.util.function.Supplier;
 
+import com.hazelcast.client.HazelcastClient;
+import com.hazelcast.client.HazelcastClientNotActiveException;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.coordination.HubSettings;
@@ -144,12 +146,17 @@ record HubNode(HazelcastInstance hazelcast, HazelcastCluster cluster) implements
     }
 
     /**
-     * Return whether the Hazelcast instance is a member rather than a client. The class
-     * name is checked first, because a disconnected client cannot report its endpoint.
+     * Return whether the Hazelcast instance is a member rather than a client. The list of
+     * clients is checked first, because a disconnected client cannot report its endpoint.
      */
     static boolean isMember(HazelcastInstance hazelcast) {
-        return !hazelcast.getClass().getName().startsWith("com.hazelcast.client.")
-                && hazelcast.getLocalEndpoint() instanceof Member;
+        try {
+            return !HazelcastClient.getAllHazelcastClients().contains(hazelcast)
+                    && hazelcast.getLocalEndpoint() instanceof Member;
+        }
+        catch (HazelcastClientNotActiveException ex) {
+            return false;
+        }
     }
 
     /**

@@ -83,6 +83,8 @@ class ApplicationHazelcastClusterTest {
             assertThat(context.getBean(HazelcastInstance.class)).isSameAs(context.getBean("client"))
                 .isNotSameAs(instanceOfHub(context));
             startAChild(context);
+            context.getBean(HazelcastInstance.class).shutdown();
+            assertThat(HubNode.isMember(context.getBean(HazelcastInstance.class))).isFalse();
         });
     }
 
