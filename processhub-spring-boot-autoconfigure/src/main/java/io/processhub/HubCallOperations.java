@@ -273,7 +273,8 @@ public interface HubCallOperations {
      * too. To remove all its other messages as well, use {@link #erase}.
      * <p>
      * If an entity deletes itself in a call, message, alarm or listener, the future
-     * completes at once. The deletion is then the last change that this work commits.
+     * completes at once. The deletion is then the last change that this work commits. In
+     * any case, the future can complete before the entity's last callbacks have run.
      * <p>
      * Under {@code divergence}, an entity that works without being called can run on both
      * sides of a network partition. If it has a state, a deletion on one side also ends

@@ -97,7 +97,7 @@ record BeanLifecycle(Incarnation child, ChildHost host) {
     }
 
     void destroy(ChildTypes.Instance instance, boolean initialized) {
-        this.host.supervisor().deletions().destroying(this.child.key());
+        this.host.supervisor().deletions().awaitsUserCode(this.child.key());
         if (initialized && !instance.hasRun() && instance.bean() instanceof ChildLifecycle lifecycle) {
             guarded("onDeactivate", lifecycle::onDeactivate);
         }

@@ -30,8 +30,8 @@ public interface Deletions {
         return false;
     }
 
-    /** Record that the last callbacks of a child's bean are about to run. */
-    default void destroying(ChildKey child) {
+    /** Record that a child's end now depends on its callbacks or its other calls. */
+    default void awaitsUserCode(ChildKey child) {
     }
 
     /** Return whether a call has caused the current activation of a tracked entity. */

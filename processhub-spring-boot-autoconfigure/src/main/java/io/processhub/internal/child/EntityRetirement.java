@@ -43,6 +43,8 @@ final class EntityRetirement {
 
     private volatile boolean failedToActivate;
 
+    private volatile boolean uncalled;
+
     private volatile @Nullable CompletableFuture<Boolean> deletion;
 
     EntityRetirement(Incarnation child) {
@@ -59,6 +61,9 @@ final class EntityRetirement {
             this.deletion = this.host.supervisor().deletions().deleted(this.child.key());
         }
         giveBack(this.child.mailbox().closeAfterFirstCall(Duration.ZERO));
+        if (this.child.mailbox().runsSeveralCalls()) {
+            this.host.supervisor().deletions().awaitsUserCode(this.child.key());
+        }
         this.child.complete();
     }
 
@@ -173,9 +178,16 @@ final class EntityRetirement {
         }
     }
 
-    /** Return whether the entity is deleted, and would run again if its record moved. */
+    /** End an instance whose start request was not followed by a call. */
+    ExitReason endUncalled() {
+        this.uncalled = true;
+        return new ExitReason.Completed();
+    }
+
+    /** Return whether the entity must not continue, but would if its record survived. */
     boolean endsRecord() {
-        return this.deletion != null && this.host.supervisor().deletions().dependsOnRecord(this.child.key());
+        return (this.deletion != null || this.uncalled)
+                && this.host.supervisor().deletions().dependsOnRecord(this.child.key());
     }
 
     /** Return whether this entity could not be activated, and has not been deleted. */

@@ -517,7 +517,12 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         }
         this.host.timers().remove(this);
         this.lifecycleNotifier.ended();
-        this.host.signal(new CoordinatorInput.ChildExited(key(), startEpoch(), number(), reason));
+        this.host.signal(new CoordinatorInput.ChildExited(key(), startEpoch(), number(), reason, endsRecord()));
+    }
+
+    private boolean endsRecord() {
+        EntityRetirement retiring = this.retirement;
+        return retiring != null && retiring.endsRecord();
     }
 
     /**
@@ -554,7 +559,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         try {
             if (instance == null && needsFirstCall()) {
                 if (!this.mailbox.awaitFirstCall(ChildClient.TIMEOUT)) {
-                    reason = new ExitReason.Completed();
+                    reason = retirement().endUncalled();
                     return reason;
                 }
                 subscribe();
@@ -678,8 +683,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         ExitReason reason = reason(thrown);
         endRun(reason);
         this.mailbox.end(grace);
-        EntityRetirement retiring = this.retirement;
-        if (retiring != null && retiring.endsRecord()) {
+        if (endsRecord()) {
             return new ExitReason.Completed();
         }
         if (this.executionState.phase() != ExecutionState.Phase.FROZEN || !freezing().handOverOrResume()) {

@@ -170,6 +170,9 @@ final class Restarts {
         }
         this.member.work().soon(signal.key());
         RestartDecision decision = child.exited(signal.reason(), this.member.now());
+        if (signal.deleted()) {
+            child.markDeleted();
+        }
         recordExit(child, signal.reason(), decision);
         if (decision instanceof RestartDecision.Restart restart) {
             if (child.completedQuickly(signal.reason(), this.member.now()) && this.returning.add(child.spec().type())) {

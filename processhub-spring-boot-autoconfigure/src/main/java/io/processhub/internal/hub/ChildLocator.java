@@ -157,7 +157,7 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
      * tombstone, because members do not pass tombstones on to a member that joins later.
      */
     CompletableFuture<Optional<ChildEnding>> ended(ChildKey key) {
-        Optional<ChildEnding> known = Ending.of(this.hub.records().get(key));
+        Optional<ChildEnding> known = endingOf(this.hub.records().get(key));
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known);
         }
@@ -168,8 +168,12 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
                 throw new ProcessHubException(
                         "Failed to read the registry record of child '" + key + "': " + FailureText.withRoot(failure));
             }
-            return Ending.of(row);
+            return endingOf(row);
         }, Threads.virtual("processhub-answer")::start).toCompletableFuture();
+    }
+
+    private static Optional<ChildEnding> endingOf(@Nullable ChildRecord row) {
+        return Ending.of(row).filter((ending) -> !EntityKeys.isEntity(ending.key()));
     }
 
     boolean isClaimed(ChildKey key) {

@@ -247,6 +247,7 @@ final class EffectExecutor {
                     warn("were rejected", refused.reasons().size() + " of " + call.commands().size(),
                             refused.getMessage());
                     this.view.post(new CoordinatorInput.MapRejected(call.call(), refused.records(), refused.reasons()));
+                    this.deletions.applied(call.commands(), refused.records());
                 }
                 else if (rows == null) {
                     warn("failed or timed out and will be retried", String.valueOf(call.commands().size()),

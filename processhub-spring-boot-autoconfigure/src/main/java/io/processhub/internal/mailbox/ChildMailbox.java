@@ -417,6 +417,10 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         return this.called && !this.closed;
     }
 
+    public synchronized boolean runsSeveralCalls() {
+        return this.running.size() > 1;
+    }
+
     public synchronized boolean isClosed() {
         return this.closed;
     }

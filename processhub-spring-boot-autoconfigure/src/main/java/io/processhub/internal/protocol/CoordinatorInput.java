@@ -247,8 +247,16 @@ public sealed interface CoordinatorInput {
     /**
      * A child instance has ended: its thread has terminated and its bean has been
      * destroyed.
+     *
+     * @param deleted whether its record has to end as {@link Ending#DELETED}
      */
-    record ChildExited(ChildKey key, long epoch, int incarnation, ExitReason reason) implements CoordinatorInput {
+    record ChildExited(ChildKey key, long epoch, int incarnation, ExitReason reason,
+            boolean deleted) implements CoordinatorInput {
+
+        public ChildExited(ChildKey key, long epoch, int incarnation, ExitReason reason) {
+            this(key, epoch, incarnation, reason, false);
+        }
+
     }
 
     /**

@@ -117,7 +117,7 @@ public final class LocalRanges {
             signal(new CoordinatorInput.ChildExited(key, claim.epoch(), claim.incarnation(),
                     new ExitReason.Completed()));
             // A new start is repeated by its caller, which may be deleting the entity.
-            if ((start.resumed() || rules().usesRanges().getAsBoolean())
+            if (!start.requested() && (start.resumed() || rules().usesRanges().getAsBoolean())
                     && this.environment.threads().host().types().worksUncalled(start.spec().type())) {
                 // The coordinator must not deliver a local call.
                 Threads.virtual("processhub-range").start(() -> {

@@ -18,6 +18,7 @@ import io.processhub.internal.entity.Reactivation;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
@@ -109,7 +110,9 @@ public final class RangeConversion {
 
     private void reactivate(ChildRecord stopped) {
         if (!EntityRanges.isRange(stopped.key())) {
-            if (this.worksUncalled.test(stopped.spec().type())) {
+            // The entity may have been deleted while its stop was pending.
+            if (this.worksUncalled.test(stopped.spec().type())
+                    && Ending.of(this.rules.view().get(stopped.key())).isEmpty()) {
                 var _ = this.reactivation.requestOnHolder(stopped.key());
             }
         }

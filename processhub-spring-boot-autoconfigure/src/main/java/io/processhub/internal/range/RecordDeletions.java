@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class RecordDeletions implements Deletions {
 
     /**
-     * How long an acknowledgment waits for the bean's last callbacks. They may themselves
-     * be waiting for the caller.
+     * How long an acknowledgment waits for the bean's last calls and callbacks. They may
+     * themselves be waiting for the caller.
      */
-    private static final Duration CALLBACK_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration USER_CODE_TIMEOUT = Duration.ofSeconds(2);
 
     /** A member that has lost the claim never removes the record. */
     private static final Duration REMOVAL_TIMEOUT = Duration.ofMinutes(1);
@@ -73,10 +73,10 @@ public final class RecordDeletions implements Deletions {
     }
 
     @Override
-    public void destroying(ChildKey child) {
+    public void awaitsUserCode(ChildKey child) {
         Deletion deletion = this.pending.get(child);
         if (deletion != null) {
-            deletion.ended().completeOnTimeout(false, CALLBACK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            deletion.ended().completeOnTimeout(false, USER_CODE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

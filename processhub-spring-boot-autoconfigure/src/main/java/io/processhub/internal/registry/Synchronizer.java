@@ -13,7 +13,6 @@ import java.util.Set;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Member;
-import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Ending;
@@ -234,8 +233,8 @@ public final class Synchronizer {
         if (!row.isSettled() || Ending.isRetained(row.spec())) {
             return false;
         }
-        Instant limit = ChildTraits.of(row.key()).hasTransientRecord()
-                ? this.member.now().minus(EntityKeys.TOMBSTONE_RETENTION) : before;
+        Instant limit = Ending.isTransient(row.spec()) ? this.member.now().minus(EntityKeys.TOMBSTONE_RETENTION)
+                : before;
         return row.removedAt() < limit.toEpochMilli();
     }
 

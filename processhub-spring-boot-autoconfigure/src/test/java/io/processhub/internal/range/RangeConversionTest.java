@@ -14,8 +14,10 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.entity.Reactivation;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.store.StateStore;
@@ -113,6 +115,30 @@ class RangeConversionTest {
         finally {
             background.close(new IllegalStateException("The test has ended"));
         }
+    }
+
+    @Test
+    void entityThatIsDeletedDuringItsStopIsNotReactivated() {
+        Member self = new Member(new MemberId("self"), "self", "self");
+        ChildKey deleted = EntityKeys.of("note", "deleted");
+        ChildKey stopped = EntityKeys.of("note", "stopped");
+        RegistryView view = new RegistryView();
+        List<Claim> claims = List.of(new Claim(self.id(), 1, Role.ACTIVE, Claim.State.RUNNING, 1, null));
+        Queue<ChildKey> called = new ConcurrentLinkedQueue<>();
+        RangeConversion conversion = new RangeConversion(
+                new RangeRules(self.id(), view, () -> List.of(self), () -> true), (_) -> true, null, () -> true,
+                (keys) -> CompletableFuture.completedFuture(view.apply(new RegistryCommand.Complete(keys.getFirst(),
+                        self.id(), 1, 5, keys.contains(deleted) ? Ending.DELETED : Ending.COMPLETED)
+                    .apply(view.get(keys.getFirst())))),
+                new Reactivation(null, (key, _, _, _) -> CompletableFuture.completedFuture(called.add(key))));
+
+        for (ChildKey entity : List.of(deleted, stopped)) {
+            view.apply(new ChildRecord(EntityKeys.spec(entity), 1, 1, claims, 1, 0));
+            await().until(() -> !conversion.convert());
+        }
+
+        await().until(() -> called.contains(stopped));
+        assertThat(called).containsExactly(stopped);
     }
 
 }

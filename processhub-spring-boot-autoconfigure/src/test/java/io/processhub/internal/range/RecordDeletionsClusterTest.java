@@ -12,6 +12,7 @@ import io.processhub.CallOptions;
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.ChildLifecycle;
+import io.processhub.Concurrent;
 import io.processhub.HubEntity;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
@@ -19,7 +20,9 @@ import io.processhub.internal.call.CallRoutes;
 import io.processhub.internal.call.IncomingCalls;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.mailbox.ChildMailbox;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.registry.RegistryView;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
@@ -27,6 +30,8 @@ import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Configuration;
@@ -82,6 +87,39 @@ class RecordDeletionsClusterTest {
             await().until(() -> deleted.stream().noneMatch((id) -> hasRecord(caller, id)));
             assertThat(deleted).allMatch((id) -> activations.get(key(id)) == 1);
             assertThat(feed(caller, witness).count()).isEqualTo(2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "majority-quorum", "divergence" })
+    void returningMemberBringsNoEntityBack(String strategy) {
+        try (ClusterTestKit cluster = start(3, "processhub.partition-tolerance.strategy=" + strategy,
+                "processhub.synchronization.pubsub.sync-interval=1s")) {
+            TestMember caller = cluster.members().getFirst();
+            List<String> ids = IntStream.range(0, 12).mapToObj((i) -> "feed-" + i).toList();
+            ids.forEach((id) -> feed(caller, id).count());
+            feed(caller, "passivated").count();
+            await().until(() -> ids.stream().allMatch((id) -> hasRecord(cluster.members().getLast(), id)));
+            cluster.split(cluster.members().getLast());
+            // Under divergence, a takeover on the other side can fence a deletion.
+            ids.forEach((id) -> await().ignoreExceptions()
+                .untilAsserted(() -> caller.hub().deleteEntity(FeedApi.class, id, PATIENT).join()));
+            // The tombstone of an entity that was not deleted expires within seconds.
+            caller.hub().stop(key("passivated").value()).join().orThrow();
+            await().until(() -> cluster.members()
+                .subList(0, 2)
+                .stream()
+                .allMatch((member) -> view(member).get(key("passivated")) == null));
+
+            cluster.heal();
+
+            await().during(Duration.ofSeconds(3))
+                .until(() -> cluster.members()
+                    .stream()
+                    .allMatch(
+                            (member) -> ids.stream().noneMatch((id) -> isAlive(member, id) || hasRecord(member, id))));
+            assertThat(caller.hub().ended(key(ids.getFirst()).value()).join()).isEmpty();
+            assertThat(ids).allMatch((id) -> feed(caller, id).count() == 1);
         }
     }
 
@@ -153,6 +191,47 @@ class RecordDeletionsClusterTest {
         }
     }
 
+    @Test
+    void concurrentCallMayWaitForTheCallerOfTheDeletion() {
+        try (ClusterTestKit cluster = start(1)) {
+            TestMember member = cluster.members().getFirst();
+            CompletableFuture<Boolean> running = new CompletableFuture<>();
+            CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
+            closings.put(EntityKeys.of("stream", "busy"), () -> {
+                running.complete(true);
+                await().until(acknowledged::isDone);
+            });
+            CompletableFuture<Void> other = member.hub().entity(StreamApi.class, "busy", PATIENT).follow();
+            await().until(running::isDone);
+
+            member.hub().deleteEntity(StreamApi.class, "busy").join();
+
+            acknowledged.complete(true);
+            assertThat(other).succeedsWithin(TestApplications.LONG);
+        }
+    }
+
+    @Test
+    void tombstoneShowsADeletionDuringAStop() {
+        try (ClusterTestKit cluster = start(1)) {
+            TestMember member = cluster.members().getFirst();
+            feed(member, "closing").count();
+            CompletableFuture<Boolean> running = new CompletableFuture<>();
+            closings.put(key("closing"), () -> {
+                running.complete(true);
+                await().until(() -> !hasRecord(member, "closing"));
+            });
+            CompletableFuture<Void> closed = CompletableFuture.runAsync(feed(member, "closing")::close,
+                    Thread.ofVirtual()::start);
+            await().until(running::isDone);
+
+            member.hub().stop(key("closing").value()).join().orThrow();
+
+            closed.join();
+            assertThat(Ending.of(view(member).get(key("closing")))).isPresent();
+        }
+    }
+
     private static void deleteAndRepeatTheStart(TestMember member, String id) {
         feed(member, id).count();
         member.hub().deleteEntity(FeedApi.class, id).join();
@@ -166,11 +245,12 @@ class RecordDeletionsClusterTest {
         return ReflectionTestUtils.invokeMethod(member.bean(LocalHub.class), "run");
     }
 
-    private static ClusterTestKit start(int members) {
+    private static ClusterTestKit start(int members, String... properties) {
         return TestApplications.kit(Application.class)
             .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc",
                     "processhub.distribution.strategy=bounded-load",
                     "processhub.migration.hot-swap.max-defer-time=100ms")
+            .properties(properties)
             .start(members);
     }
 
@@ -183,7 +263,11 @@ class RecordDeletionsClusterTest {
     }
 
     private static boolean hasRecord(TestMember member, String id) {
-        return member.bean(LocalHub.class).ownership().registry().find(key(id)).isPresent();
+        return view(member).find(key(id)).isPresent();
+    }
+
+    private static RegistryView view(TestMember member) {
+        return (RegistryView) member.bean(LocalHub.class).ownership().registry();
     }
 
     private static ChildKey key(String id) {
@@ -243,9 +327,33 @@ class RecordDeletionsClusterTest {
 
     }
 
+    interface StreamApi {
+
+        CompletableFuture<Void> follow();
+
+    }
+
+    @Concurrent
+    @HubEntity(value = "stream", idleTimeout = "1h")
+    static class Stream implements StreamApi, ChildLifecycle {
+
+        private final ChildKey key;
+
+        Stream(ChildContext<Void> child) {
+            this.key = child.key();
+        }
+
+        @Override
+        public CompletableFuture<Void> follow() {
+            closings.get(this.key).run();
+            return CompletableFuture.completedFuture(null);
+        }
+
+    }
+
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
-    @Import(Feed.class)
+    @Import({ Feed.class, Stream.class })
     static class Application {
 
     }

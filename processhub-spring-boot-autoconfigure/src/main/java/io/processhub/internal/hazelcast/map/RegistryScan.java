@@ -20,7 +20,6 @@ import io.processhub.ChildRecord;
 import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.hazelcast.bridge.MapOperations;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.registry.RegistryView;
@@ -137,7 +136,7 @@ final class RegistryScan {
      */
     private void compareWithView(ChildRecord mapped) {
         boolean served = mapped.isSettled() && !Ending.isRetained(mapped.spec())
-                && (mapped.removedAt() < this.expiredBefore || ChildTraits.of(mapped.key()).hasTransientRecord());
+                && (mapped.removedAt() < this.expiredBefore || Ending.isTransient(mapped.spec()));
         ChildRecord known = this.view.get(mapped.key());
         if ((known == null) ? !served : mapped.isNewerThan(known)) {
             this.newer.add(mapped);
