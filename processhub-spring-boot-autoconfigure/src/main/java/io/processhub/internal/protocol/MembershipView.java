@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
@@ -222,6 +223,14 @@ public final class MembershipView {
 
     public List<String> otherNodes() {
         return this.nodes.stream().filter((node) -> !node.equals(this.self.node())).toList();
+    }
+
+    /**
+     * Return the other nodes that may know this member. A hello can arrive, and be
+     * answered, before its node is listed.
+     */
+    public List<String> contactedNodes() {
+        return Stream.concat(otherNodes().stream(), this.byNode.keySet().stream().sorted()).distinct().toList();
     }
 
     /**

@@ -266,7 +266,7 @@ public final class MembershipHandshake {
 
     public void goodbye() {
         this.member.membership()
-            .otherNodes()
+            .contactedNodes()
             .forEach((node) -> this.member.send(node, new Message.Goodbye(this.member.self())));
     }
 

@@ -17,6 +17,7 @@ import io.processhub.Role;
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.restart.ExitReason;
@@ -267,6 +268,22 @@ class HubCoordinatorTest {
         assertThat(one.sent(B, Message.Goodbye.class)).containsExactly(new Message.Goodbye(A.id()));
         assertThat(one.view().list(B.id(), "", Integer.MAX_VALUE)).hasSize(one.view().size());
         assertThat(one.nextTick()).isEqualTo(Instant.MAX);
+    }
+
+    /**
+     * That member would otherwise assign children to this one for as long as its node
+     * stays.
+     */
+    @Test
+    void goodbyeReachesAMemberWhoseNodeIsNotListedYet() {
+        CoordinatorHarness one = CoordinatorHarness.alone();
+        one.receive(new CoordinatorInput.Received(
+                new Message.Hello(B, false, false, false, false, MemberProfile.NONE, false)));
+        assertThat(one.sent(B, Message.Hello.class)).singleElement().matches((hello) -> hello.member().isUp());
+
+        one.receive(new CoordinatorInput.Drain(false));
+
+        assertThat(one.sent(B, Message.Goodbye.class)).containsExactly(new Message.Goodbye(A.id()));
     }
 
     @Test
