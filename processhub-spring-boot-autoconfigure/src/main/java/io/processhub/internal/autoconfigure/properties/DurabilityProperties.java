@@ -33,7 +33,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param recoveryRate Maximum number of persisted children that one member takes over per
  * second after a restart of the whole cluster.
  * @param keyRetention Time for which the database retains idempotency keys, and dead
- * letters that have been compensated.
+ * letters that have been compensated. Must be at least one minute.
  * @param transactionIdleTimeout Maximum time between two statements of a child's Spring
  * transaction, unless the transaction has a longer timeout. The database then ends the
  * transaction, so that a frozen member cannot keep its locks.
