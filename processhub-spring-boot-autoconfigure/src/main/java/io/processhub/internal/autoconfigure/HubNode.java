@@ -3,7 +3,6 @@ package io.processhub.internal.autoconfigure;
 import java.util.List;
 import java.util.function.Supplier;
 
-import com.hazelcast.client.HazelcastClient;
 import com.hazelcast.client.HazelcastClientNotActiveException;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
@@ -146,15 +145,14 @@ record HubNode(HazelcastInstance hazelcast, HazelcastCluster cluster) implements
     }
 
     /**
-     * Return whether the Hazelcast instance is a member rather than a client. The list of
-     * clients is checked first, because a disconnected client cannot report its endpoint.
+     * Return whether the Hazelcast instance is a member rather than a client. A client
+     * has no local member, whether or not it is connected.
      */
     static boolean isMember(HazelcastInstance hazelcast) {
         try {
-            return !HazelcastClient.getAllHazelcastClients().contains(hazelcast)
-                    && hazelcast.getLocalEndpoint() instanceof Member;
+            return hazelcast.getCluster().getLocalMember() != null;
         }
-        catch (HazelcastClientNotActiveException ex) {
+        catch (UnsupportedOperationException | HazelcastClientNotActiveException ex) {
             return false;
         }
     }
