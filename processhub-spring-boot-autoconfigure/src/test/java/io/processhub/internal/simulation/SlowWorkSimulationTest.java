@@ -44,7 +44,9 @@ class SlowWorkSimulationTest {
             simulation.client().start(stage.a(), keys.stream().map(Simulation::spec).toList());
             stage.advance(3000);
             Set<SimNode> everyone = new LinkedHashSet<>();
-            for (int i = 0; i < 12; i++) {
+            // Some seeds need more disturbances before enough moves have met running
+            // work.
+            for (int i = 0; i < 12 || i < 24 && awaited(everyone) <= 5; i++) {
                 // Several crashes in a row would quarantine a child.
                 disturb(simulation, i == 6);
                 everyone.addAll(simulation.alive());
@@ -52,7 +54,7 @@ class SlowWorkSimulationTest {
             }
             stage.advance(120_000);
 
-            assertThat(everyone.stream().mapToInt((node) -> node.work().awaited()).sum()).isGreaterThan(5);
+            assertThat(awaited(everyone)).isGreaterThan(5);
             assertThat(everyone).flatMap((node) -> node.work().interrupted()).as("interrupted").isEmpty();
             assertThat(simulation.alive()).allMatch(SimNode::isStaying)
                 .flatMap((node) -> node.work().held())
@@ -65,6 +67,10 @@ class SlowWorkSimulationTest {
                 .extracting(SimNode::id)
                 .containsExactly(ScenarioCluster.owner(key, members)));
         });
+    }
+
+    private static int awaited(Set<SimNode> nodes) {
+        return nodes.stream().mapToInt((node) -> node.work().awaited()).sum();
     }
 
     private static void disturb(Simulation simulation, boolean crash) {
