@@ -213,10 +213,14 @@ class PartitionedStateClusterTest {
             return this.cluster.members().stream().allMatch((member) -> member.hub().children().isEmpty());
         });
         await().untilAsserted(() -> assertThat(entries.size()).isEqualTo(80));
-        this.cluster.members()
-            .forEach((member) -> ((ReplicatedStateStore) member.bean(StateSettings.class).store().memory())
-                .purgeDeletions(Instant.now().plusSeconds(60)));
-        assertThat(entries.size()).as("only the entity that was created again").isOne();
+        // A purge is periodic, and skips an entry that is opened or migrates meanwhile.
+        await().untilAsserted(() -> {
+            this.cluster.members()
+                .forEach((member) -> ((ReplicatedStateStore) member.bean(StateSettings.class).store().memory())
+                    .purgeDeletions(Instant.now().plusSeconds(60)));
+            assertThat(entries.size()).as(() -> "only the entity that was created again: " + Map.copyOf(entries))
+                .isOne();
+        });
         assertThat(till(1, "memory-0").cents()).isOne();
     }
 
