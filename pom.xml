@@ -20,6 +20,7 @@
     <module>processhub-spring-boot-starter</module>
     <module>processhub-spring-boot-autoconfigure/browser-tests</module>
     <module>sample-app</module>
+    <module>cluster-tests</module>
   </modules>
 
   <properties>
@@ -279,6 +280,12 @@
         <groupId>io.spring.javaformat</groupId>
         <artifactId>spring-javaformat-maven-plugin</artifactId>
         <version>0.0.48</version>
+        <configuration>
+          <testSourceDirectories>
+            <directory>${project.basedir}/src/test/java</directory>
+            <directory>${project.basedir}/src/testFixtures/java</directory>
+          </testSourceDirectories>
+        </configuration>
       </plugin>
       <!-- Runs one test JVM per core. Surefire's own "1C" has no upper limit, so it could exhaust the memory of
            a machine with many cores. -DforkCount overrides the result. -->
@@ -327,13 +334,6 @@
       <id>benchmarks</id>
       <modules>
         <module>benchmarks</module>
-      </modules>
-    </profile>
-    <!-- Activated by ".ci/long platforms". -->
-    <profile>
-      <id>platforms</id>
-      <modules>
-        <module>platform-tests</module>
       </modules>
     </profile>
     <!-- The oldest supported Spring Boot, with the Hazelcast version that it manages. -->

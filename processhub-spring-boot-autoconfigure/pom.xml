@@ -283,6 +283,25 @@
 
   <build>
     <plugins>
+      <!-- The harnesses, which the tests of the other modules also compile. A test jar would be published, and would make those
+           modules wait for the compilation of all of the library's tests. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>src/testFixtures/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Compiles a few Kotlin test classes. Declared first, because the Java tests use them. -->
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>

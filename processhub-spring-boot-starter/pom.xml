@@ -154,43 +154,20 @@
       </testResource>
     </testResources>
     <plugins>
-      <!-- The tests share the library's fixtures for database servers and member JVMs. A test jar would be published, and would
-           also bring the library's test configuration. -->
+      <!-- The library's harnesses. -->
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>tests</id>
+            <id>fixtures</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
             <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/../processhub-spring-boot-autoconfigure/src/test/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>io/processhub/starter/**/*.java</include>
-                <include>io/processhub/shop/**/*.java</include>
-                <include>io/processhub/generated/**/*.java</include>
-                <include>io/processhub/support/CommandServer.java</include>
-                <include>io/processhub/support/DatabaseEndpoint.java</include>
-                <include>io/processhub/support/DatabaseServer.java</include>
-                <include>io/processhub/support/FixedPlacement.java</include>
-                <include>io/processhub/support/JvmCluster.java</include>
-                <include>io/processhub/support/MariaDbServer.java</include>
-                <include>io/processhub/support/MySqlServer.java</include>
-                <include>io/processhub/support/NetworkDelay.java</include>
-                <include>io/processhub/support/Outlasting.java</include>
-                <include>io/processhub/support/PostgresServer.java</include>
-                <include>io/processhub/support/Prerequisites.java</include>
-                <include>io/processhub/support/PreviousRelease.java</include>
-                <include>io/processhub/support/SmallSizes.java</include>
-                <include>io/processhub/support/TestApplications.java</include>
-                <include>io/processhub/support/TestCluster.java</include>
-                <include>io/processhub/support/TestDatabase.java</include>
-                <include>io/processhub/support/TestDefaultsExtension.java</include>
-                <include>io/processhub/support/TestJvm.java</include>
-                <include>io/processhub/test/NetworkSwitch.java</include>
-              </testIncludes>
+              <sources>
+                <source>../processhub-spring-boot-autoconfigure/src/testFixtures/java</source>
+              </sources>
             </configuration>
           </execution>
         </executions>

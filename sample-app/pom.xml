@@ -12,15 +12,9 @@
   <description>An uptime monitor: one child for each monitored URL.</description>
 
   <properties>
-    <!-- The timestamp is used in file names. -->
-    <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
     <spring-boot.run.skip>false</spring-boot.run.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The scenarios and partition tolerance strategies that FaultSuiteIT runs. .ci/long and .ci/weekly run more. -->
-    <faults.form>brief</faults.form>
-    <faults.strategies>majority-quorum</faults.strategies>
-    <faults.only/>
   </properties>
 
   <dependencies>
@@ -123,32 +117,21 @@
       </testResource>
     </testResources>
     <plugins>
-      <!-- The tests share the library's fixtures for database servers and member JVMs. -->
+      <!-- The library's harnesses, and the fixtures that cluster-tests also uses. -->
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>tests</id>
+            <id>fixtures</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
             <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/../processhub-spring-boot-autoconfigure/src/test/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>io/processhub/deployed/**/*.java</include>
-                <include>io/processhub/sample/**/*.java</include>
-                <include>io/processhub/support/DatabaseServer.java</include>
-                <include>io/processhub/support/FixedPlacement.java</include>
-                <include>io/processhub/support/PostgresServer.java</include>
-                <include>io/processhub/support/Prerequisites.java</include>
-                <include>io/processhub/support/PreviousRelease.java</include>
-                <include>io/processhub/support/TestApplications.java</include>
-                <include>io/processhub/support/TestCluster.java</include>
-                <include>io/processhub/support/TestDefaultsExtension.java</include>
-                <include>io/processhub/support/TestJvm.java</include>
-                <include>io/processhub/support/Timings.java</include>
-              </testIncludes>
+              <sources>
+                <source>../processhub-spring-boot-autoconfigure/src/testFixtures/java</source>
+                <source>src/testFixtures/java</source>
+              </sources>
             </configuration>
           </execution>
         </executions>
@@ -164,6 +147,19 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <!-- For cluster-tests, which cannot load classes from the repackaged jar. -->
+          <execution>
+            <id>plain</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>plain</classifier>
+              <outputDirectory>${project.build.directory}/plain</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.springframework.boot</groupId>
@@ -189,79 +185,9 @@
             <tests.poll-millis>100</tests.poll-millis>
             <!-- For tests that start members as separate processes. -->
             <sample.jar>${project.build.directory}/${project.build.finalName}.jar</sample.jar>
-            <build.started>${maven.build.timestamp}</build.started>
-            <faults.form>${faults.form}</faults.form>
-            <faults.strategies>${faults.strategies}</faults.strategies>
-            <faults.only>${faults.only}</faults.only>
           </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Cluster tests mostly wait, so several run in parallel. Those with many busy JVMs run one at a time. This
-         profile is inactive when -Dit.test selects a test. -->
-    <profile>
-      <id>faults-apart</id>
-      <activation>
-        <property>
-          <name>!it.test</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default</id>
-                <configuration>
-                  <forkCount>${forkCount}</forkCount>
-                  <excludes>
-                    <exclude>**/FaultSuiteIT.java</exclude>
-                    <exclude>**/IncidentIT.java</exclude>
-                    <exclude>**/DeploymentIT.java</exclude>
-                    <exclude>**/ImportIT.java</exclude>
-                    <exclude>**/SlowMembersIT.java</exclude>
-                    <exclude>**/RollingUpgradeIT.java</exclude>
-                    <!-- Run by .ci/soak. -->
-                    <exclude>**/PresetSoakIT.java</exclude>
-                  </excludes>
-                </configuration>
-              </execution>
-              <execution>
-                <id>faults</id>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
-                <configuration>
-                  <includes combine.self="override">
-                    <include>**/FaultSuiteIT.java</include>
-                    <include>**/IncidentIT.java</include>
-                    <include>**/DeploymentIT.java</include>
-                    <include>**/ImportIT.java</include>
-                    <include>**/SlowMembersIT.java</include>
-                    <include>**/RollingUpgradeIT.java</include>
-                  </includes>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Runs the full fault suite instead of the short one. -->
-    <profile>
-      <id>faults</id>
-      <properties>
-        <faults.form>full</faults.form>
-        <faults.strategies>static-quorum,majority-quorum</faults.strategies>
-        <it.test>FaultSuiteIT</it.test>
-        <excludedGroups>none</excludedGroups>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -76,6 +76,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
       <scope>test</scope>
@@ -84,31 +89,20 @@
 
   <build>
     <plugins>
-      <!-- The tests share the library's harness for JVMs, and the manual's chat. -->
+      <!-- The library's harnesses, and the manual's chat. -->
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>tests</id>
+            <id>fixtures</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
             <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/../src/test/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>io/processhub/browser/**/*.java</include>
-                <include>io/processhub/examples/chat/Answer.java</include>
-                <include>io/processhub/examples/chat/Chat.java</include>
-                <include>io/processhub/examples/chat/ChatApi.java</include>
-                <include>io/processhub/examples/chat/ChatApplication.java</include>
-                <include>io/processhub/examples/chat/ChatController.java</include>
-                <include>io/processhub/examples/chat/LanguageModel.java</include>
-                <include>io/processhub/support/FixedPlacement.java</include>
-                <include>io/processhub/support/TestCluster.java</include>
-                <include>io/processhub/support/TestJvm.java</include>
-                <include>io/processhub/support/Timings.java</include>
-              </testIncludes>
+              <sources>
+                <source>../src/testFixtures/java</source>
+              </sources>
             </configuration>
           </execution>
         </executions>

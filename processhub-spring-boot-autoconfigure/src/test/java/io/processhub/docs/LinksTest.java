@@ -29,7 +29,7 @@ class LinksTest {
     void everyPageThatASourceFileNamesExists() {
         Pattern page = Pattern.compile("(?<![\\w/])(docs/[\\w/-]+\\.\\w+)(?:#([\\w-]+))?");
         try (Stream<Path> files = Stream
-            .of(".ci", "docs/deploy", "benchmarks/src", "sample-app/src",
+            .of(".ci", "docs/deploy", "benchmarks/src", "sample-app/src", "cluster-tests/src",
                     "processhub-spring-boot-autoconfigure/src/main")
             .flatMap(LinksTest::textFiles)) {
             assertThat(files.flatMap((file) -> page.matcher(Snippet.read(file)).results())).isNotEmpty()

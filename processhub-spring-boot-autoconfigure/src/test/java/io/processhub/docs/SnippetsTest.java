@@ -36,7 +36,7 @@ class SnippetsTest {
     private static List<String> sources() {
         return Snippet.files(Snippet.ROOT)
             .filter((file) -> file.toString()
-                .matches(".*/(src/(main|test)/(java/.*\\.java|kotlin/.*\\.kt)|build\\.gradle\\.kts)"))
+                .matches(".*/(src/(main|test|testFixtures)/(java/.*\\.java|kotlin/.*\\.kt)|build\\.gradle\\.kts)"))
             .map((file) -> normalize(Snippet.read(file)))
             .toList();
     }

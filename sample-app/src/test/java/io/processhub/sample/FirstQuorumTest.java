@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.test.context.TestPropertySource;
 
-import static io.processhub.sample.StartingMonitorsTest.problem;
+import static io.processhub.sample.ProblemAssertions.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the responses of a member that is still waiting for its first quorum. */

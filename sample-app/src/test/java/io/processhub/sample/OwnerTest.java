@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.sample.StartingMonitorsTest.problem;
+import static io.processhub.sample.ProblemAssertions.problem;
 
 /** Tests load-balanced routing when there is no service registry. */
 @Tag("project")

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.processhub.sample.ProblemAssertions.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -157,13 +158,6 @@ class StartingMonitorsTest extends OneMemberTest {
         return IntStream.rangeClosed(first, last)
             .mapToObj((line) -> "m" + line + ",http://a.example,1s\n")
             .reduce("", String::concat);
-    }
-
-    static void problem(Api.Response answer, int status, String detail) {
-        assertThat(answer.type()).isEqualTo("application/problem+json");
-        assertThat(answer.status()).isEqualTo(status);
-        assertThat(answer.body().path("status").asInt()).isEqualTo(status);
-        assertThat(answer.detail()).startsWith(detail);
     }
 
 }

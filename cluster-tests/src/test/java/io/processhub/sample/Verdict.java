@@ -11,6 +11,9 @@ import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 /**
  * The analysis of the calls recorded during a time span.
  * <p>
@@ -51,6 +54,18 @@ record Verdict(List<String> overlaps, long late, long gap, Set<String> lost, Lis
                 histories.stream().mapToLong((history) -> millis(history.late)).max().orElse(0),
                 histories.stream().mapToLong((history) -> millis(history.gap - interval.toNanos())).max().orElse(0),
                 lost, histories.stream().flatMap((history) -> history.starts.stream()).toList());
+    }
+
+    /** Analyze a target's calls from the given time until now. */
+    static Verdict of(Target target, Set<String> monitors, Duration interval, long since) {
+        return of(target.calls(), monitors, interval, new Span(since, System.nanoTime()));
+    }
+
+    /** Assert that every monitor is running and that no two instances ever overlapped. */
+    static void assertNeverTwoAtOnce(Target target, Set<String> monitors) {
+        long now = System.nanoTime();
+        await().until(() -> target.callsAfter(now).children().containsAll(monitors));
+        assertThat(of(target, monitors, Duration.ZERO, target.created()).overlaps()).isEmpty();
     }
 
     private static long millis(long nanos) {

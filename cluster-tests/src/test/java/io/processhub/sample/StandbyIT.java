@@ -42,7 +42,7 @@ class StandbyIT {
                 assertThat(row.path("member").asString()).isEqualTo(
                         its.contains(id) ? old.path("standby").path(0).asString() : old.path("member").asString());
             });
-            target.assertNeverTwoAtOnce(monitors);
+            Verdict.assertNeverTwoAtOnce(target, monitors);
         }
     }
 

@@ -3,10 +3,8 @@ package io.processhub.sample;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -15,9 +13,6 @@ import java.util.concurrent.locks.LockSupport;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** The monitored HTTP server, which records the time, member and epoch of every call. */
 public final class Target implements AutoCloseable {
@@ -115,16 +110,9 @@ public final class Target implements AutoCloseable {
             .of(this.calls.values().stream().flatMap(Collection::stream).filter((call) -> call.nanos() > nanos));
     }
 
-    /** Analyze the calls from the given time until now. */
-    Verdict verdict(Set<String> monitors, Duration interval, long since) {
-        return Verdict.of(calls(), monitors, interval, new Verdict.Span(since, System.nanoTime()));
-    }
-
-    /** Assert that every monitor is running and that no two instances ever overlapped. */
-    void assertNeverTwoAtOnce(Set<String> monitors) {
-        long now = System.nanoTime();
-        await().until(() -> callsAfter(now).children().containsAll(monitors));
-        assertThat(verdict(monitors, Duration.ZERO, this.created).overlaps()).isEmpty();
+    /** Return when this server was created, on the clock of the calls. */
+    long created() {
+        return this.created;
     }
 
     @Override

@@ -117,7 +117,7 @@ class ArbiterIT {
                 assertThat(pauses.get()).isPositive();
             }
         }
-        this.target.assertNeverTwoAtOnce(this.monitors);
+        Verdict.assertNeverTwoAtOnce(this.target, this.monitors);
         assertThat(startsSince(since)).isEmpty();
     }
 
@@ -142,11 +142,11 @@ class ArbiterIT {
     private void awaitAllOn(Node node, long since, String fault) {
         await().until(() -> this.target.callsAfter(since).calledBy(node.id()).equals(this.monitors));
         Timings.report(fault + ": takeover", Duration.ofNanos(System.nanoTime() - since), Duration.ofSeconds(8));
-        this.target.assertNeverTwoAtOnce(this.monitors);
+        Verdict.assertNeverTwoAtOnce(this.target, this.monitors);
     }
 
     private List<String> startsSince(long since) {
-        return this.target.verdict(this.monitors, INTERVAL, since).starts();
+        return Verdict.of(this.target, this.monitors, INTERVAL, since).starts();
     }
 
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.sample.StartingMonitorsTest.problem;
+import static io.processhub.sample.ProblemAssertions.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -64,7 +64,7 @@ class DiscoveryIT {
                                 node.api().get("/monitors/" + id + "/owner").body().path("member").asString(""))
                             .isEqualTo(owner));
             }
-            target.assertNeverTwoAtOnce(owners.keySet());
+            Verdict.assertNeverTwoAtOnce(target, owners.keySet());
             assertReportsAreAvailableUntilOwnerStopsResponding(nodes.getFirst().api(), nodes.getLast(), target);
         }
     }

@@ -186,7 +186,7 @@ final class Deployment extends Platform {
     }
 
     Verdict verdict(long since) {
-        return this.target.verdict(MONITORS, INTERVAL, since);
+        return Verdict.of(this.target, MONITORS, INTERVAL, since);
     }
 
     @Override

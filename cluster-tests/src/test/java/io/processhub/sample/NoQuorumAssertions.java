@@ -1,6 +1,6 @@
 package io.processhub.sample;
 
-import static io.processhub.sample.StartingMonitorsTest.problem;
+import static io.processhub.sample.ProblemAssertions.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Assertions on the responses of a member that has no quorum. */

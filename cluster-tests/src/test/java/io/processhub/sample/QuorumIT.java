@@ -40,7 +40,7 @@ class QuorumIT {
 
             cluster.start(2);
             cluster.awaitSpread(monitors);
-            target.assertNeverTwoAtOnce(monitors);
+            Verdict.assertNeverTwoAtOnce(target, monitors);
         }
     }
 

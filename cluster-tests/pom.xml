@@ -1,0 +1,257 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.processhub</groupId>
+    <artifactId>processhub-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>cluster-tests</artifactId>
+  <name>cluster-tests</name>
+  <description>Tests whole clusters of member JVMs: faults, deployments and upgrades of the sample, and real platforms.</description>
+
+  <properties>
+    <!-- The timestamp is used in file names. -->
+    <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The scenarios and partition tolerance strategies that FaultSuiteIT runs. .ci/long and .ci/weekly run more. -->
+    <faults.form>brief</faults.form>
+    <faults.strategies>majority-quorum</faults.strategies>
+    <faults.only/>
+    <!-- The sources that compile only with the platforms profile. -->
+    <platforms.excluded>io/processhub/platforms/**</platforms.excluded>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.processhub</groupId>
+      <artifactId>sample-app</artifactId>
+      <version>${project.version}</version>
+      <classifier>plain</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.processhub</groupId>
+      <artifactId>browser-tests</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>../processhub-spring-boot-autoconfigure/src/test/resources</directory>
+        <includes>
+          <include>META-INF/services/org.junit.*</include>
+        </includes>
+      </testResource>
+    </testResources>
+    <plugins>
+      <!-- The library's harnesses, and the sample's client and target server. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../processhub-spring-boot-autoconfigure/src/testFixtures/java</source>
+                <source>../sample-app/src/testFixtures/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <testExcludes>
+            <testExclude>${platforms.excluded}</testExclude>
+          </testExcludes>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>1</forkCount>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <forkCount>1</forkCount>
+          <systemPropertyVariables>
+            <!-- Most conditions send HTTP requests, which take processor time from the members. -->
+            <tests.poll-millis>100</tests.poll-millis>
+            <build.started>${maven.build.timestamp}</build.started>
+            <faults.form>${faults.form}</faults.form>
+            <faults.strategies>${faults.strategies}</faults.strategies>
+            <faults.only>${faults.only}</faults.only>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- Cluster tests mostly wait, so several run in parallel. Those with many busy JVMs run one at a time. This
+         profile is inactive when -Dit.test selects a test. -->
+    <profile>
+      <id>faults-apart</id>
+      <activation>
+        <property>
+          <name>!it.test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <configuration>
+                  <forkCount>${forkCount}</forkCount>
+                  <excludes>
+                    <exclude>**/FaultSuiteIT.java</exclude>
+                    <exclude>**/IncidentIT.java</exclude>
+                    <exclude>**/DeploymentIT.java</exclude>
+                    <exclude>**/ImportIT.java</exclude>
+                    <exclude>**/SlowMembersIT.java</exclude>
+                    <exclude>**/RollingUpgradeIT.java</exclude>
+                    <!-- Run by .ci/soak. -->
+                    <exclude>**/PresetSoakIT.java</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>faults</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <includes combine.self="override">
+                    <include>**/FaultSuiteIT.java</include>
+                    <include>**/IncidentIT.java</include>
+                    <include>**/DeploymentIT.java</include>
+                    <include>**/ImportIT.java</include>
+                    <include>**/SlowMembersIT.java</include>
+                    <include>**/RollingUpgradeIT.java</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Activated by .ci/faults. Selects the full fault suite instead of the short one. -->
+    <profile>
+      <id>faults</id>
+      <properties>
+        <faults.form>full</faults.form>
+        <faults.strategies>static-quorum,majority-quorum</faults.strategies>
+        <excludedGroups>none</excludedGroups>
+      </properties>
+    </profile>
+    <!-- Activated by ".ci/long platforms". Runs the package "platforms" instead of the other tests, whose members would
+         otherwise find the registries' clients on their class path and register. -->
+    <profile>
+      <id>platforms</id>
+      <properties>
+        <platforms.excluded>none</platforms.excluded>
+        <skipITs>true</skipITs>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-restclient</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-consul-discovery</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-netflix-eureka-server</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-zookeeper-discovery</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.curator</groupId>
+          <artifactId>curator-test</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes combine.self="override">
+                <include>**/platforms/*Test.java</include>
+              </includes>
+              <!-- These members run an application of their own, without the sample's settings and embedded database. -->
+              <classpathDependencyExcludes>
+                <exclude>io.processhub:sample-app</exclude>
+                <exclude>com.h2database:h2</exclude>
+              </classpathDependencyExcludes>
+              <systemPropertyVariables>
+                <!-- The conditions send HTTP requests, which take processor time from the members. -->
+                <tests.poll-millis>500</tests.poll-millis>
+                <junit.jupiter.execution.timeout.default>15m</junit.jupiter.execution.timeout.default>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>
