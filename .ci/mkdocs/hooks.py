@@ -1,16 +1,28 @@
 """Adapts the pages, which are written to be read in the repository, to the site."""
 
+import html
+import json
 import posixpath
 import re
+from collections.abc import Iterator
 from pathlib import Path
 
 from mkdocs.config.defaults import MkDocsConfig
+from mkdocs.exceptions import PluginError
 from mkdocs.structure.files import Files
 
 INDEX = "docs/README.md"
 ADDRESSES = {INDEX: "index.html", "README.md": "overview.html"}
 PAGE_ENTRY = re.compile(r"^- \[(.+?)]\(([^)#]+\.md)\)", re.MULTILINE)
 SOURCE_LINK = re.compile(r"processhub-spring-boot-autoconfigure/src/main/java/([\w/]+)\.java\)")
+CLASS_DESCRIPTION = re.compile(r'<section class="class-description".*?</section>', re.DOTALL)
+MEMBER = re.compile(r'<section class="detail" id="([^"]+)">\s*<h3>(.*?)</h3>(.*?)</section>', re.DOTALL)
+HEADING = re.compile(r'<h2 id="([^"]+)">(.*?)</h2>', re.DOTALL)
+TAG = re.compile(r"</?(\w+)[^>]*>")
+INLINE_TAGS = {"a", "b", "code", "em", "i", "span", "strong"}
+# Among equally good matches, the manual (with a weight of 1) comes first, then top-level classes, then their contents.
+CLASS_BOOST = 0.4
+DETAIL_BOOST = 0.1
 
 
 def on_config(config: MkDocsConfig) -> None:
@@ -33,3 +45,46 @@ def on_files(files: Files, **_: object) -> None:
 def on_page_markdown(markdown: str, **_: object) -> str:
     """Point each link to a class's source at its Javadoc."""
     return SOURCE_LINK.sub(r"api/\1.html)", markdown)
+
+
+def on_post_build(config: MkDocsConfig) -> None:
+    """Add the Javadoc to the search index, which has only the Markdown pages."""
+    site = Path(config.site_dir)
+    entries = [entry for page in sorted(site.glob("api/io/**/[A-Z]*.html")) for entry in search_entries(site, page)]
+    if not any("(" in entry["location"] for entry in entries):
+        raise PluginError("Found no methods in the Javadoc. Its HTML format may have changed.")
+    file = site / "search" / "search_index.json"
+    index = json.loads(file.read_text(encoding="utf-8"))
+    index["docs"] += [entry | {"boost": boost(entry["location"])} for entry in entries]
+    file.write_text(json.dumps(index, separators=(",", ":")), encoding="utf-8")
+
+
+def search_entries(site: Path, page: Path) -> Iterator[dict[str, str]]:
+    """Yield an entry for a class, for each section of its comment, and for each member that has a comment."""
+    content = page.read_text(encoding="utf-8")
+    description = CLASS_DESCRIPTION.search(content)
+    if not description:    # a list of a class's uses
+        return
+    address = page.relative_to(site).as_posix()
+    introduction, *sections = HEADING.split(comment(description.group()))
+    yield {"location": address, "title": f"{page.stem} (Javadoc)", "text": plain_text(introduction)}
+    for anchor, title, text in zip(sections[::3], sections[1::3], sections[2::3]):
+        yield {"location": f"{address}#{anchor}", "title": plain_text(title), "text": plain_text(text)}
+    for anchor, name, detail in MEMBER.findall(content):
+        if text := plain_text(comment(detail)):
+            yield {"location": f"{address}#{html.unescape(anchor)}", "title": plain_text(name), "text": text}
+
+
+def boost(location: str) -> float:
+    """Return the weight of a Javadoc entry in the ranking."""
+    return CLASS_BOOST if re.fullmatch(r"[\w/]+\.html", location) else DETAIL_BOOST
+
+
+def comment(section: str) -> str:
+    """Return the part of a section that follows the signature."""
+    return section.partition('<div class="block">')[2]
+
+
+def plain_text(markup: str) -> str:
+    """Remove the tags. Entities remain escaped, because the search displays the text as HTML."""
+    return " ".join(TAG.sub(lambda tag: "" if tag.group(1) in INLINE_TAGS else " ", markup).split())
