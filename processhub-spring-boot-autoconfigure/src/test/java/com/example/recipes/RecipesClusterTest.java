@@ -1,0 +1,352 @@
+package com.example.recipes;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+
+import javax.sql.DataSource;
+
+import com.example.recipes.TenantReport.Times;
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.ChildSpec;
+import io.processhub.ChildSpecCustomizer;
+import io.processhub.HubProcess;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
+import io.processhub.test.ClusterTestKit;
+import io.processhub.test.TestClock;
+import io.processhub.test.TestMember;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
+
+/** Runs each recipe of the manual on two members with the database preset. */
+@Tag("project")
+@Tag("supervision")
+@Tag("sources")
+@Tag("extended")
+class RecipesClusterTest {
+
+    private final String database = H2Databases.url();
+
+    private final TestClock clock = new TestClock(Instant.parse("2030-01-01T00:30:00Z"));
+
+    private ClusterTestKit kit(Class<?>... sources) {
+        return TestApplications.kit(sources)
+            .properties("processhub.preset=database", "processhub.durability.initialize-schema=always",
+                    "test.database=" + this.database);
+    }
+
+    private void advanceTo(String time) {
+        this.clock.advance(Duration.between(this.clock.instant(), Instant.parse(time)));
+    }
+
+    @Test
+    void reportsFollowTheTableThroughAKillAndCatchUpOnce() {
+        JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.database));
+        jdbc.execute("create table tenant (id varchar(20), cron varchar(50), zone varchar(50))");
+        jdbc.update("insert into tenant values ('acme', '0 0 9 * * *', 'Europe/Berlin'),"
+                + " ('umi', '0 0 12 * * *', 'Asia/Tokyo')");
+        Reporting.reset();
+        try (ClusterTestKit cluster = kit(Reporting.class, ReportSource.class).clock(this.clock).start(2)) {
+            awaitAlarm("report/acme", "2030-01-01T08:00:00Z");
+            awaitAlarm("report/umi", "2030-01-01T03:00:00Z");
+            advanceTo("2030-01-01T03:00:00Z");
+            awaitAlarm("report/umi", "2030-01-02T03:00:00Z");
+
+            // Today's new time has passed, which does not count as a missed run.
+            jdbc.update("update tenant set cron = '0 0 2 * * *' where id = 'acme'");
+            jdbc.update("delete from tenant where id = 'umi'");
+            cluster.hub().refreshAsync().join();
+            awaitAlarm("report/acme", "2030-01-02T01:00:00Z");
+
+            cluster.kill(cluster.awaitRunning("report/acme"));
+            advanceTo("2030-01-04T12:00:00Z");
+            awaitAlarm("report/acme", "2030-01-05T01:00:00Z");
+            assertThat(Reporting.sent).containsExactly("report/umi 2030-01-01T03:00:00Z",
+                    "report/acme 2030-01-02T01:00:00Z");
+        }
+    }
+
+    @Test
+    void reportThatIsChangedByACallSurvivesAKillAndIsRetried() {
+        Reporting.reset();
+        try (ClusterTestKit cluster = kit(Reporting.class).clock(this.clock).start(2)) {
+            change(cluster.hub(), "0 0 9 * * *");
+            awaitAlarm("report/acme", "2030-01-01T08:00:00Z");
+            change(cluster.members().getLast().hub(), "0 0 18 * * *");
+            awaitAlarm("report/acme", "2030-01-01T17:00:00Z");
+            assertThatIllegalArgumentException().isThrownBy(() -> change(cluster.hub(), "daily"));
+
+            TestMember first = cluster.awaitRunning("report/acme");
+            cluster.kill(first);
+            cluster.awaitRunningElsewhere("report/acme", first);
+            Reporting.failsOnce.set(true);
+            advanceTo("2030-01-01T17:00:00Z");
+            await().until(() -> !Reporting.failsOnce.get());
+            await().until(() -> {
+                this.clock.advance(Duration.ofSeconds(1));
+                return !Reporting.sent.isEmpty();
+            });
+            awaitAlarm("report/acme", "2030-01-02T17:00:00Z");
+            assertThat(Reporting.sent).containsExactly("report/acme 2030-01-01T17:00:00Z");
+        }
+    }
+
+    private static void change(ProcessHubTemplate hub, String cron) {
+        ChildSpec spec = ChildSpec.of("report/acme", "report", new Times(cron, ZoneId.of("Europe/Berlin")));
+        if (!hub.startIfAbsent(spec).join()) {
+            hub.update(spec).join().orThrow();
+        }
+    }
+
+    private static void awaitAlarm(String id, String time) {
+        await().untilAsserted(() -> assertThat(Reporting.contexts).hasEntrySatisfying(id,
+                (child) -> assertThat(child.alarm()).contains(Instant.parse(time))));
+    }
+
+    @Test
+    void listenerRunsOnOneMemberThroughAFailureAndAKill(@TempDir Path directory) throws IOException {
+        try (ClusterTestKit cluster = startListeners(directory)) {
+            cluster.awaitAllRunning();
+            TestMember first = awaitListening(cluster);
+            first.bean(Listener.class).running = false;
+            assertThat(awaitListening(cluster)).isSameAs(first);
+
+            cluster.kill(first);
+            assertThat(awaitListening(cluster)).isNotSameAs(first);
+        }
+    }
+
+    @Test
+    void nextListenerWaitsUntilTheLeavingOneHasStopped(@TempDir Path directory) throws IOException {
+        try (ClusterTestKit cluster = startListeners(directory)) {
+            cluster.awaitAllRunning();
+            TestMember leaving = awaitListening(cluster);
+            Listener slow = leaving.bean(Listener.class);
+            Listener next = cluster.members()
+                .stream()
+                .filter((member) -> member != leaving)
+                .findFirst()
+                .orElseThrow()
+                .bean(Listener.class);
+            slow.mayStop = new CountDownLatch(1);
+            Thread shutdown = Thread.ofPlatform().start(() -> cluster.leave(leaving));
+            try {
+                await().until(() -> slow.stopping);
+                await().during(Duration.ofSeconds(1)).until(() -> slow.stopping && !next.isRunning());
+            }
+            finally {
+                slow.mayStop.countDown();
+                await().until(() -> !shutdown.isAlive());
+            }
+            await().until(next::isRunning);
+            assertThat(slow.isRunning()).isFalse();
+        }
+    }
+
+    /** Start two members with the documented settings. */
+    private ClusterTestKit startListeners(Path directory) throws IOException {
+        String settings = Files.readString(Path.of("../docs/guides/recipes.md")).split("```yaml\n")[1].split("```")[0];
+        Path file = Files.writeString(directory.resolve("application.yml"), settings);
+        return kit(Listening.class).properties("spring.config.location=" + file.toUri()).start(2);
+    }
+
+    private static TestMember awaitListening(ClusterTestKit cluster) {
+        List<TestMember> listening = await().until(
+                () -> cluster.members().stream().filter((member) -> member.bean(Listener.class).isRunning()).toList(),
+                (members) -> !members.isEmpty());
+        assertThat(listening).hasSize(1);
+        return listening.getFirst();
+    }
+
+    @Test
+    void everyChildUsesTheNewPasswordAfterARotationAndAKill() {
+        List<String> ids = IntStream.range(0, 10).mapToObj((i) -> "feed-" + i).toList();
+        try (ClusterTestKit cluster = kit(Connecting.class).start(2)) {
+            cluster.hub()
+                .startAll(ids.stream().map((id) -> ChildSpec.of(id, Feed.class, new Login(id, null))).toList())
+                .join()
+                .orThrow();
+            awaitLogins(ids, "first");
+            cluster.hub().pause("feed-0").join().orThrow();
+            await().until(() -> cluster.hub().find("feed-0").orElseThrow().isPaused());
+
+            Connecting.password.set("second");
+            new Passwords(cluster.hub()).rotate();
+            awaitLogins(ids.subList(1, 10), "second");
+            cluster.hub().resume("feed-0").join().orThrow();
+            awaitLogins(ids, "second");
+
+            Connecting.password.set("third");
+            new Passwords(cluster.hub()).rotate();
+            cluster.kill(cluster.members().getLast());
+            awaitLogins(ids, "third");
+        }
+    }
+
+    private static void awaitLogins(List<String> ids, String password) {
+        await().untilAsserted(
+                () -> assertThat(ids).allSatisfy((id) -> assertThat(Connecting.logins).containsEntry(id, password)));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    @Import({ TenantReport.class, TestApplications.Database.class })
+    static class Reporting {
+
+        static final Queue<String> sent = new ConcurrentLinkedQueue<>();
+
+        /** The context of each child's latest instance. */
+        static final Map<String, ChildContext<?>> contexts = new ConcurrentHashMap<>();
+
+        static final AtomicBoolean failsOnce = new AtomicBoolean();
+
+        static void reset() {
+            sent.clear();
+            contexts.clear();
+        }
+
+        @Bean
+        static BeanPostProcessor contextRecorder() {
+            return new BeanPostProcessor() {
+
+                @Override
+                public Object postProcessAfterInitialization(Object bean, String name) {
+                    if (bean instanceof TenantReport report) {
+                        contexts.put(report.child().key().value(), report.child());
+                    }
+                    return bean;
+                }
+
+            };
+        }
+
+        @Bean
+        JdbcClient jdbcClient(DataSource database) {
+            return JdbcClient.create(database);
+        }
+
+        @Bean
+        Reports reports() {
+            return (id, time) -> {
+                if (failsOnce.getAndSet(false)) {
+                    throw new IllegalStateException("The mail server is down");
+                }
+                sent.add(id + " " + time);
+            };
+        }
+
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    @Import({ Leader.class, TestApplications.Database.class })
+    static class Listening {
+
+        @Bean
+        Listener orderListener() {
+            return new Listener();
+        }
+
+    }
+
+    /** Like a listener container, it stops waiting for its consumers if interrupted. */
+    static class Listener implements SmartLifecycle {
+
+        volatile boolean running;
+
+        volatile boolean stopping;
+
+        volatile CountDownLatch mayStop = new CountDownLatch(0);
+
+        @Override
+        public boolean isAutoStartup() {
+            return false;
+        }
+
+        @Override
+        public void start() {
+            this.running = true;
+        }
+
+        @Override
+        public void stop() {
+            this.stopping = true;
+            try {
+                this.mayStop.await();
+                this.running = false;
+            }
+            catch (InterruptedException ex) {
+                Thread.currentThread().interrupt();
+            }
+            this.stopping = false;
+        }
+
+        @Override
+        public boolean isRunning() {
+            return this.running;
+        }
+
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    @Import({ Feed.class, TestApplications.Database.class })
+    static class Connecting {
+
+        static final AtomicReference<String> password = new AtomicReference<>("first");
+
+        static final Map<String, @Nullable String> logins = new ConcurrentHashMap<>();
+
+        @Bean
+        ChildSpecCustomizer passwords() {
+            return ChildSpecCustomizer.forArgs(Login.class, (_, login) -> new Login(login.user(), password.get()));
+        }
+
+    }
+
+    record Login(String user, @Nullable String password) {
+    }
+
+    @HubProcess("feed")
+    static class Feed implements ChildProcess<Login> {
+
+        @Override
+        public void run(ChildContext<Login> child) throws InterruptedException {
+            Connecting.logins.put(child.args().user(), child.args().password());
+            child.sleep(Duration.ofDays(1));
+        }
+
+    }
+
+}

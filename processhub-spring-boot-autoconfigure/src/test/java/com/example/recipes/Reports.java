@@ -1,0 +1,9 @@
+package com.example.recipes;
+
+import java.time.Instant;
+
+interface Reports {
+
+    void send(String id, Instant scheduledTime);
+
+}
