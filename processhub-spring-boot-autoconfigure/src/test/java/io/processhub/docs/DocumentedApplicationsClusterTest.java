@@ -16,6 +16,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
 import io.processhub.coordination.HubSettings;
 import io.processhub.distribution.BoundedLoad;
+import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.TestApplications;
@@ -82,7 +83,7 @@ class DocumentedApplicationsClusterTest {
         WebMember first = startPrices(settings);
         WebMember second = startPrices(settings);
         await().until(() -> first.hub().members().size() == 2 && second.hub().members().size() == 2);
-        assertThat(first.context().getBean(HubSettings.class).distribution()).isInstanceOf(BoundedLoad.class);
+        assertThat(first.context().getBean(HubSettings.class).distribution()).isInstanceOf(ConsistentHashing.class);
 
         List<MatchResult> commands = CURL.matcher(Snippet.read(Snippet.ROOT.resolve("README.md"))).results().toList();
         assertThat(commands).isNotEmpty();
