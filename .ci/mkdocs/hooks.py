@@ -6,6 +6,7 @@ import posixpath
 import re
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 from mkdocs.config.defaults import MkDocsConfig
 from mkdocs.exceptions import PluginError
@@ -20,9 +21,9 @@ MEMBER = re.compile(r'<section class="detail" id="([^"]+)">\s*<h3>(.*?)</h3>(.*?
 HEADING = re.compile(r'<h2 id="([^"]+)">(.*?)</h2>', re.DOTALL)
 TAG = re.compile(r"</?(\w+)[^>]*>")
 INLINE_TAGS = {"a", "b", "code", "em", "i", "span", "strong"}
-# Among equally good matches, the manual (with a weight of 1) comes first, then top-level classes, then their contents.
-CLASS_BOOST = 0.4
-DETAIL_BOOST = 0.1
+# The weights in the ranking, where the manual has 1. A class whose comment has sections is a reference page in its own right.
+LONG_COMMENT_BOOST = 2
+JAVADOC_BOOST = 0.2
 
 
 def on_config(config: MkDocsConfig) -> None:
@@ -55,11 +56,11 @@ def on_post_build(config: MkDocsConfig) -> None:
         raise PluginError("Found no methods in the Javadoc. Its HTML format may have changed.")
     file = site / "search" / "search_index.json"
     index = json.loads(file.read_text(encoding="utf-8"))
-    index["docs"] += [entry | {"boost": boost(entry["location"])} for entry in entries]
+    index["docs"] += [{"boost": JAVADOC_BOOST} | entry for entry in entries]
     file.write_text(json.dumps(index, separators=(",", ":")), encoding="utf-8")
 
 
-def search_entries(site: Path, page: Path) -> Iterator[dict[str, str]]:
+def search_entries(site: Path, page: Path) -> Iterator[dict[str, Any]]:
     """Yield an entry for a class, for each section of its comment, and for each member that has a comment."""
     content = page.read_text(encoding="utf-8")
     description = CLASS_DESCRIPTION.search(content)
@@ -67,17 +68,13 @@ def search_entries(site: Path, page: Path) -> Iterator[dict[str, str]]:
         return
     address = page.relative_to(site).as_posix()
     introduction, *sections = HEADING.split(comment(description.group()))
-    yield {"location": address, "title": f"{page.stem} (Javadoc)", "text": plain_text(introduction)}
+    boost = LONG_COMMENT_BOOST if sections else JAVADOC_BOOST
+    yield {"location": address, "title": f"{page.stem} (Javadoc)", "text": plain_text(introduction), "boost": boost}
     for anchor, title, text in zip(sections[::3], sections[1::3], sections[2::3]):
         yield {"location": f"{address}#{anchor}", "title": plain_text(title), "text": plain_text(text)}
     for anchor, name, detail in MEMBER.findall(content):
         if text := plain_text(comment(detail)):
             yield {"location": f"{address}#{html.unescape(anchor)}", "title": plain_text(name), "text": text}
-
-
-def boost(location: str) -> float:
-    """Return the weight of a Javadoc entry in the ranking."""
-    return CLASS_BOOST if re.fullmatch(r"[\w/]+\.html", location) else DETAIL_BOOST
 
 
 def comment(section: str) -> str:
