@@ -70,7 +70,7 @@ final class PendingStart {
 
     private final Map<ChildKey, List<Claim>> started = new HashMap<>();
 
-    /** The children whose request has been sent to more than one member. */
+    /** The children whose request was sent to a member that has left. */
     private final Set<ChildKey> resent = new HashSet<>();
 
     private final List<ChildError> errors;
@@ -177,7 +177,12 @@ final class PendingStart {
 
     /** Set the owners of a child. The first owner receives the request. */
     void setOwners(ChildKey key, List<Member> owners) {
-        if (this.owners.put(key, owners) != null) {
+        this.owners.put(key, owners);
+    }
+
+    /** Record that a child's request has to be sent again, if it has been sent. */
+    void recipientLeft(ChildKey key) {
+        if (this.owners.containsKey(key)) {
             this.resent.add(key);
         }
     }
@@ -223,8 +228,10 @@ final class PendingStart {
         if (awaited(error.key()) != null) {
             this.open.remove(error.key());
             this.inFlight.remove(error.key());
-            // An earlier recipient may have stored the child.
-            boolean inDoubt = error instanceof ChildError.NotStored && this.resent.contains(error.key());
+            // An earlier recipient may have stored the child, or may still do so.
+            boolean inDoubt = this.resent.contains(error.key())
+                    && (error instanceof ChildError.NotStored || error instanceof ChildError.Refused refused
+                            && !refused.reason().equals(Message.StartResponse.STOPPED));
             this.errors.add(inDoubt ? new ChildError.TimedOut(error.key(), "a member that has left") : error);
         }
     }

@@ -158,6 +158,7 @@ final class StartRequests {
     }
 
     private void route(PendingStart start, List<ChildSpec> specs, int hops) {
+        specs.forEach((spec) -> start.recipientLeft(spec.key()));
         Map<ChildKey, List<Member>> owners = specs.isEmpty() ? Map.of() : this.strategies.owners(specs);
         if (owners == null) {
             specs.forEach((spec) -> start.fail(StrategyCalls.unknownOwner(spec.key())));

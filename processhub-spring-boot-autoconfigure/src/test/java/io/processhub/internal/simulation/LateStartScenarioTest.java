@@ -16,6 +16,7 @@ import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -68,6 +69,30 @@ class LateStartScenarioTest {
         stage.advance(10_000);
         assertThat(stage.simulation().alive()).allMatch((node) -> isGone(node, key));
         assertThat(client.errors()).containsExactly(new ChildError.Refused(key, Message.StartResponse.STOPPED));
+    }
+
+    /** The first recipient may still execute the request. */
+    @Test
+    void startThatCannotBeResentHasAnUnknownOutcomeAndIsCanceledByAStop() {
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new Divergence());
+        Simulation simulation = stage.simulation();
+        simulation.kill(stage.c());
+        stage.a().cordon(true);
+        stage.advance(1000);
+        ChildKey key = ChildKey.of("k0");
+        stage.start(key, stage.a());
+        stage.dropMessages((_, way) -> way.to(stage.a()));
+        stage.await("the start", () -> stage.b().running().containsKey(key));
+
+        simulation.sides().split(List.of(stage.a()), 1, 2);
+        stage.await("the start result", () -> simulation.client().completedCalls() == 1);
+        assertThat(simulation.client().errors()).singleElement().isInstanceOf(ChildError.TimedOut.class);
+
+        simulation.client().stop(stage.a(), List.of(key));
+        stage.dropMessages((_, _) -> false);
+        simulation.sides().heal();
+        stage.advance(30_000);
+        assertThat(simulation.alive()).allMatch((node) -> isGone(node, key));
     }
 
     /** Stopping the child after the partition would delete its state. */
