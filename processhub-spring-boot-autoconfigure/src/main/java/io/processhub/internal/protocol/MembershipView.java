@@ -86,7 +86,10 @@ public final class MembershipView {
     }
 
     public void profile(MemberId id, MemberProfile profile) {
-        this.profiles.keySet().removeIf((known) -> !isPresent(known));
+        // A hello can arrive before its node is listed.
+        this.profiles.keySet()
+            .removeIf((known) -> !isPresent(known)
+                    && this.byNode.values().stream().map(Member::id).noneMatch(known::equals));
         this.profiles.put(id, profile);
     }
 
