@@ -25,7 +25,8 @@ public interface DistributionContext {
     /**
      * Return the members that currently hold a claim for a child.
      * @param key the child ID
-     * @return the holders, in the order of their claims
+     * @return the holders of active replicas, and then those of standbys, each in the
+     * order of their claims
      */
     List<MemberId> holders(ChildKey key);
 

@@ -356,8 +356,8 @@ public interface HubChildOperations {
     /**
      * Restart a child on the member that holds it, and reset its failure count. A parked
      * child gets another attempt, a child that is waiting for a restart starts
-     * immediately, and a running child is stopped first. If the child has replicas, a
-     * parked one is restarted, or otherwise the active one.
+     * immediately, and a running child is stopped first. All its replicas restart. If its
+     * type has a start limit, each keeps running until its turn.
      * <p>
      * This method returns immediately. The state and incarnation of the child's
      * {@link Claim} show the progress.

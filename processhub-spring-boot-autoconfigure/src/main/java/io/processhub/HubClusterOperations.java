@@ -13,7 +13,9 @@ public interface HubClusterOperations {
     /**
      * Move a child to another member, using the migration strategy. If the child has
      * replicas, the active one moves. The child stays on the target until a member joins
-     * or leaves, and then returns to the owner that the distribution strategy selects.
+     * or leaves, and then returns to the owner that the distribution strategy selects. A
+     * child with standbys stays until a {@link #rebalance()}, or until the member that it
+     * came from leaves. If the target has a standby, the two replicas swap their roles.
      * Moving an entity moves its whole range.
      * @param id the child ID
      * @param member the target, one of {@link #members()}

@@ -126,8 +126,8 @@ public @interface HubProcess {
     /**
      * How many children of this type may start per second in the whole cluster, from 0.1
      * to 10000, for example {@code "50"}. Property placeholders are resolved. First
-     * starts, restarts, takeovers, moves and replicas all count. If members disagree, the
-     * lowest limit applies. An entity type cannot have a limit.
+     * starts, restarts, takeovers, moves, replicas and promotions all count. If members
+     * disagree, the lowest limit applies. An entity type cannot have a limit.
      * <p>
      * The limit also applies to the recovery after a full restart, and on members that
      * set none. Each side of a network partition has its own limit. A single second can

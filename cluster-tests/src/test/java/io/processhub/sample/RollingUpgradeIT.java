@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class RollingUpgradeIT {
 
-    private static final String RELEASE = "3044e2e6";
+    private static final String RELEASE = "72989c54";
 
     @Test
     void anUpgradeAndARollbackFailNoCall() throws Exception {

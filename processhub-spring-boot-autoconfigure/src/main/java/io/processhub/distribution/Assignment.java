@@ -2,6 +2,7 @@ package io.processhub.distribution;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +58,11 @@ record Assignment(Rings.RingLookup rings, MemberCapacity capacity, ToIntFunction
     private record Ranked(long rank, ChildSpec spec, int copies) {
     }
 
-    Map<ChildKey, List<Member>> of(Collection<ChildSpec> children, Holdings holdings) {
+    /**
+     * Return the owners of each child.
+     * @param firstChoices for how many children each member may be the first owner
+     */
+    Map<ChildKey, List<Member>> of(Collection<ChildSpec> children, Holdings holdings, MemberCapacity firstChoices) {
         List<Ranked> ranked = new ArrayList<>(children.size());
         children.forEach((spec) -> ranked
             .add(new Ranked(TextHash.of(spec.key().value() + "#rank"), spec, this.copies.applyAsInt(spec))));
@@ -72,7 +77,21 @@ record Assignment(Rings.RingLookup rings, MemberCapacity capacity, ToIntFunction
             }
             complete(child.spec(), child.copies(), owning);
         });
+        spreadFirstOwners(ranked.stream()
+            .map((child) -> owners.getOrDefault(child.spec().key(), List.of()))
+            .filter((owning) -> !owning.isEmpty())
+            .toList(), firstChoices);
         return owners;
+    }
+
+    /** Give children another first owner for as long as theirs exceeds its capacity. */
+    private static void spreadFirstOwners(List<List<Member>> owners, MemberCapacity firstChoices) {
+        owners.forEach((owning) -> firstChoices.take(owning.getFirst()));
+        for (List<Member> owning : owners) {
+            if (owning.size() > 1) {
+                Collections.swap(owning, 0, owning.indexOf(firstChoices.relieve(owning.getFirst(), owning::contains)));
+            }
+        }
     }
 
     private List<Member> retainHolders(ChildSpec spec, int copies, Holdings holdings) {

@@ -21,7 +21,8 @@ import io.processhub.internal.distribution.ReplicaNumbers;
  * <p>
  * A child stays on its current member while that member is within the bound. When a
  * member joins, only the children that exceed the new bound move, and they move to that
- * member. When a member leaves, only its own children move.
+ * member. When a member leaves, only its own children move. The same bound applies to the
+ * active replicas of children with standbys, as far as their owners allow.
  * <p>
  * Each member computes the bound from its own copy of the registry. Until all members
  * know about a new child, they may therefore exceed the bound or move children
@@ -91,7 +92,8 @@ public final class BoundedLoad implements DistributionStrategy {
         long replicas = all.stream().mapToLong((spec) -> Math.min(copies.applyAsInt(spec), members.size())).sum();
         Assignment assignment = new Assignment(this.rings.of(members),
                 new MemberCapacity(members, replicas, this.epsilon), copies);
-        Map<ChildKey, List<Member>> assigned = assignment.of(all, holdings);
+        Map<ChildKey, List<Member>> assigned = assignment.of(all, holdings,
+                new MemberCapacity(members, all.size(), this.epsilon));
         Map<ChildKey, List<Member>> owners = LinkedHashMap.newLinkedHashMap(specs.size());
         specs.forEach((spec) -> owners.put(spec.key(), assigned.getOrDefault(spec.key(), List.of())));
         return owners;

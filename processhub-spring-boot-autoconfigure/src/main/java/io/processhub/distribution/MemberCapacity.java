@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 import io.processhub.Member;
@@ -48,6 +49,17 @@ final class MemberCapacity {
 
     void take(Member member) {
         this.remaining.merge(member, -1, Integer::sum);
+    }
+
+    /**
+     * Pass one child on from a member that exceeds its capacity.
+     * @return the matching member that receives it, or the given member if it stays
+     */
+    Member relieve(Member member, Predicate<Member> some) {
+        Member next = (part(member) < 0) ? Objects.requireNonNullElse(leastLoaded(some), member) : member;
+        this.remaining.merge(member, 1, Integer::sum);
+        take(next);
+        return next;
     }
 
 }

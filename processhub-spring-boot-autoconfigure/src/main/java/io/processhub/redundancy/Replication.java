@@ -12,8 +12,8 @@ import io.processhub.Role;
  * <li>A start completes when all replicas are assigned to members. If it times out, the
  * assigned replicas keep running, and the result names the member that did not
  * respond.</li>
- * <li>An active replica that is moved manually stays active. When members join or leave,
- * the active role moves only if its member is no longer one of the child's owners.</li>
+ * <li>An active replica that is moved manually stays active. Otherwise, the active role
+ * follows the first of the child's owners.</li>
  * <li>An active replica that keeps failing swaps roles with a standby only after its
  * restart delay, so a child that fails everywhere still backs off.</li>
  * <li>A standby that implements {@code Handover} receives the latest checkpoint before

@@ -9,15 +9,15 @@ import java.util.List;
 
 import io.processhub.RestartPolicy;
 import io.processhub.RestartPolicy.Mode;
+import io.processhub.internal.restart.RestartSummary;
 import io.processhub.internal.time.Backoff;
 
 /**
- * Tracks the restarts of one child on one member. The delay grows with each restart, and
- * is reset once an incarnation has run for the policy's {@code within} window. An
- * incarnation that fails must also have run twice as long as each that failed since the
- * last reset, because it may only have been waiting for the same timeout. Two minutes
- * always satisfy this second condition, so that a connection that ends periodically is
- * restored at once.
+ * Tracks the restarts of one child. The delay grows with each restart, and is reset once
+ * an incarnation has run for the policy's {@code within} window. An incarnation that
+ * fails must also have run twice as long as each that failed since the last reset,
+ * because it may only have been waiting for the same timeout. Two minutes always satisfy
+ * this second condition, so that a connection that ends periodically is restored at once.
  * <p>
  * A child is parked when its {@link RestartPolicy} calls for a restart and it has already
  * been restarted {@code maxRestarts} times within that window. The default delays prevent
@@ -57,6 +57,31 @@ public final class RestartHistory {
     public RestartHistory(RestartPolicy policy, long seed) {
         this.policy = policy;
         this.seed = seed;
+    }
+
+    /**
+     * Continue a history that another member has begun. For internal use only.
+     * @param policy the child's restart policy
+     * @param seed the seed for the jitter
+     * @param summary the other member's history
+     * @param now the current time
+     */
+    public RestartHistory(RestartPolicy policy, long seed, RestartSummary summary, Instant now) {
+        this(policy, seed);
+        summary.ages().forEach((age) -> this.restarts.add(now.minus(age)));
+        this.attempt = summary.attempt();
+        this.firstRun = summary.firstRun();
+        this.longestRetry = summary.longestRetry();
+    }
+
+    /**
+     * Return this history for another member. For internal use only.
+     * @param now the current time
+     * @return the summary
+     */
+    public RestartSummary summary(Instant now) {
+        return new RestartSummary(this.restarts.stream().map((at) -> Duration.between(at, now)).toList(), this.attempt,
+                this.firstRun, this.longestRetry);
     }
 
     /**

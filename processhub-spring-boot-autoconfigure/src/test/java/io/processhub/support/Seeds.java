@@ -1,5 +1,8 @@
 package io.processhub.support;
 
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
@@ -49,6 +52,27 @@ public final class Seeds {
             scenario.accept(seed);
             return 0;
         });
+    }
+
+    /**
+     * Like {@link #run}, but continue after a failure.
+     * @return the first line of each failure with its replay command; the output has the
+     * rest
+     */
+    public static List<String> failures(int inEachBuild, LongConsumer scenario) {
+        String test = caller();
+        Map<Long, String> failures = new ConcurrentSkipListMap<>();
+        run(inEachBuild, (seed) -> {
+            try {
+                scenario.accept(seed);
+            }
+            catch (AssertionError | RuntimeException ex) {
+                ex.printStackTrace(System.out);
+                failures.put(seed,
+                        ex.toString().lines().findFirst().orElseThrow() + System.lineSeparator() + replay(test, seed));
+            }
+        });
+        return List.copyOf(failures.values());
     }
 
     /** Run a scenario once per seed and return the sum of the results. */

@@ -20,8 +20,8 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.internal.hub.StatusOverlayRegistry;
+import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Pauses;
-import io.processhub.internal.protocol.RestartTarget;
 import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.schedule.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
@@ -189,7 +189,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
                     "child '" + key + "': cannot be restarted because no member holds it; it is waiting to start");
         }
         this.hub.operations().restart(key.value());
-        return Map.of("id", key.value(), "asked", RestartTarget.of(row).orElseThrow().member().value());
+        return Map.of("id", key.value(), "asked", CoordinatorInput.Restart.all(row).holder().value());
     }
 
     private boolean isSelected(ChildSpec spec) {

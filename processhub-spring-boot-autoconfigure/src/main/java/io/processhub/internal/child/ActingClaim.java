@@ -172,6 +172,8 @@ public final class ActingClaim {
     private void standDown() {
         ChildState loaded = this.loader.loaded();
         if (loaded != null) {
+            // A state that was handed over is not stale, even if it needed no write.
+            this.wasActive &= loaded.access() != ChildState.Access.SEALED;
             loaded.setAccess(ChildState.Access.STANDBY);
         }
         this.state = new StateBinding(this.child);
@@ -189,6 +191,10 @@ public final class ActingClaim {
     /** Return the state that belongs to the claim in effect. */
     StateBinding state() {
         return this.state;
+    }
+
+    synchronized Claim current() {
+        return this.currentClaim;
     }
 
     private synchronized Claim latest() {

@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
-import io.processhub.Role;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.mailbox.ChildMailbox;
@@ -312,8 +311,7 @@ public final class ChildThreads {
      */
     public @Nullable ChildMailbox mailbox(ChildKey key, boolean standingBy) {
         Incarnation incarnation = find(key);
-        return (incarnation == null || incarnation.context().role() == Role.PASSIVE && !standingBy) ? null
-                : incarnation.mailbox();
+        return (incarnation == null || !incarnation.hasActiveRole() && !standingBy) ? null : incarnation.mailbox();
     }
 
     public RunJournal journal() {

@@ -326,8 +326,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         Objects.requireNonNull(UnitOfWork.current()).continuesUntil(result);
     }
 
-    private boolean hasActiveRole() {
-        return this.context.role() == Role.ACTIVE;
+    boolean hasActiveRole() {
+        return this.context.claim().role() == Role.ACTIVE;
     }
 
     long runningSince() {
@@ -452,6 +452,21 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             this.freezing = new MigrationPause(this, this.executionState);
         }
         return this.freezing;
+    }
+
+    /** Try to continue as a standby, and return whether that has succeeded. Blocks. */
+    boolean demote() throws InterruptedException {
+        ChildTypes.Instance instance = this.initialized;
+        return instance != null && new Demotion(this, this.executionState, this.roles).complete(instance);
+    }
+
+    void reopenMailbox(ChildTypes.Instance instance) {
+        ChildMailbox next = newMailbox();
+        next.open(instance.bean(), ChildMethods.of(instance.type()));
+        this.mailbox = next;
+        if (this.executionState.phase() != ExecutionState.Phase.RUNNING) {
+            next.close();
+        }
     }
 
     /** Stop accepting calls, because the child has been signaled to pause. */
@@ -691,6 +706,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         }
         this.lifecycleNotifier.resumed();
         this.mailbox = newMailbox();
+        // Undo a demotion that has not completed.
+        onClaimApplied(this.acting.current());
         return null;
     }
 

@@ -47,6 +47,11 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     private volatile boolean hasHandover;
 
+    private volatile boolean hasReadRole;
+
+    /** Whether the role becomes passive when the main thread next reads it. */
+    private volatile boolean demoting;
+
     /**
      * The spec from the registry, replaced by the customized spec once the bean exists.
      */
@@ -94,6 +99,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     /** Switch to another claim, and return whether the role has changed. */
     boolean changeClaim(Claim next) {
         Role before = this.claim.role();
+        this.demoting = false;
         this.claim = next;
         return next.role() != before;
     }
@@ -125,7 +131,31 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     @Override
     public Role role() {
+        this.hasReadRole = true;
+        if (this.demoting && Thread.currentThread() == this.executionState.thread()) {
+            demote(false);
+        }
         return this.claim.role();
+    }
+
+    boolean hasReadRole() {
+        return this.hasReadRole;
+    }
+
+    /** Return the claim without counting that as a check of the role by the child. */
+    public Claim claim() {
+        return this.claim;
+    }
+
+    /**
+     * Show the passive role.
+     * @param onNextRead whether to wait until the main thread reads the role
+     */
+    void demote(boolean onNextRead) {
+        this.demoting = onNextRead;
+        if (!onNextRead) {
+            this.claim = this.claim.with(Role.PASSIVE);
+        }
     }
 
     @Override

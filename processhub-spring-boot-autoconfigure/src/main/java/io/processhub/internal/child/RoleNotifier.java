@@ -52,6 +52,15 @@ final class RoleNotifier {
         this.name = name;
     }
 
+    boolean signals(Role role) {
+        return this.roleFilter.test(role);
+    }
+
+    /** Return whether all notifications have been delivered. */
+    synchronized boolean isIdle() {
+        return this.notifyingThread == null;
+    }
+
     /** Queue a notification of a new role. */
     synchronized void add(Role role) {
         if (!this.closed && this.roleFilter.test(role)) {

@@ -36,6 +36,10 @@ enum ChildPhase {
         };
     }
 
+    boolean awaitsStart() {
+        return this == STOPPED || this == WAITING || this == QUEUED;
+    }
+
     boolean hasThread() {
         return this == RUNNING || this == STOPPING;
     }

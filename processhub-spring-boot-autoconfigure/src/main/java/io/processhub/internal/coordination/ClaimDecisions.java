@@ -48,6 +48,8 @@ final class ClaimDecisions {
 
     private final Promotions promotions;
 
+    private final RoleMoves roleMoves;
+
     private final Migration migration;
 
     private final MoveRequests moveRequests;
@@ -72,6 +74,7 @@ final class ClaimDecisions {
         this.roles = roles;
         this.claims = claims;
         this.promotions = promotions;
+        this.roleMoves = new RoleMoves(member, roles, promotions, migration, moveRequests);
         this.migration = migration;
         this.moveRequests = moveRequests;
         this.restored = restored;
@@ -143,7 +146,7 @@ final class ClaimDecisions {
             return;
         }
         if (child != null && place >= 0) {
-            if (!this.promotions.correctRole(row, claim, owners) && !this.promotions.replaceFailing(row, child)) {
+            if (!this.promotions.correctRole(row, claim, owners) && !this.roleMoves.move(row, claim, child, owners)) {
                 stay(row, claim, child);
             }
             free(row, owners);

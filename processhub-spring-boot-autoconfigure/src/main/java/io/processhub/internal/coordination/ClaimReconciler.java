@@ -107,9 +107,11 @@ record ClaimReconciler(LocalMember member, LocalChildren children, MapCalls call
             reconcileNewerClaim(row, claim, child);
             return;
         }
-        if (claim.incarnation() > child.incarnation() && !row.isRemoved() && !row.isPaused()) {
+        if (claim.incarnation() > child.incarnation() && !row.isRemoved() && !row.isPaused()
+                && this.restarts.mayRestart(child)) {
             this.restarts.beginRestart(child);
         }
+        this.restarts.followActive(row, claim, child);
         if (child.isRunningOrFreezing() && this.roles.isTakenAway(child) && !this.migration.isRetiring(row)) {
             this.children.abort(child);
             return;
@@ -117,7 +119,8 @@ record ClaimReconciler(LocalMember member, LocalChildren children, MapCalls call
         if (row.isPaused() && child.phase() != ChildPhase.STOPPING && child.phase() != ChildPhase.COMPLETED) {
             this.paused.reconcile(row, claim, child);
         }
-        else if (child.isOutdated() && !row.isRemoved() && !this.migration.isRetiring(row)) {
+        else if (child.isOutdated() && !row.isRemoved() && !this.migration.isRetiring(row)
+                && this.restarts.mayRestart(child)) {
             this.restarts.endOutdated(child);
         }
         else if (child.phase() == ChildPhase.COMPLETED) {
@@ -158,6 +161,10 @@ record ClaimReconciler(LocalMember member, LocalChildren children, MapCalls call
         }
         else if (child.phase() == ChildPhase.RUNNING && this.roles.isAhead(row.key(), claim)) {
             this.claims.renew(row, claim, child.supersededBy());
+        }
+        else if (child.phase() == ChildPhase.RUNNING && child.isOverdue() && claim.state() == Claim.State.RUNNING) {
+            this.calls.add(new RegistryCommand.Update(row.key(), claim.member(), claim.epoch(), Claim.State.STARTING,
+                    claim.incarnation(), claim.error()));
         }
     }
 

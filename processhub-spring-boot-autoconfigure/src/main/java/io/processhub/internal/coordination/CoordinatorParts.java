@@ -131,11 +131,12 @@ final class CoordinatorParts {
         this.mapResponses = new MapResponseHandler(member, this.registry, this.startHandler, this.stops, this.pauses,
                 retryDelay);
 
-        Promotions promotions = new Promotions(member, this.children, calls, this.roles, this.quarantine);
+        Promotions promotions = new Promotions(member, this.children, calls, this.roles, this.quarantine, this.limits,
+                this.arrivals);
         Claims claims = new Claims(member, this.children, calls, strategies, this.roles, promotions, this.quarantine,
                 this.crashes);
         FailedChildRelocator unfit = new FailedChildRelocator(member, this.children, this.registry, strategies,
-                this.roles, this.effectiveSettings, claims, this.moveRequests::isPinned, relocations);
+                this.roles, this.effectiveSettings, claims, this.moveRequests, relocations);
         RestoredChildren restored = new RestoredChildren(member, view, new TakeoverRateLimiter(settings.recovery()));
         ClaimDecisions decisions = new ClaimDecisions(member, this.children, calls, strategies, this.roles, claims,
                 promotions, this.migration, this.moveRequests, restored, this.restarts, retryDelay,

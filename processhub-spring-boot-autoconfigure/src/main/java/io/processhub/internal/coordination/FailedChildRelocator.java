@@ -1,12 +1,8 @@
 package io.processhub.internal.coordination;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -28,17 +24,10 @@ import io.processhub.internal.registry.Registry;
  * <p>
  * The child moves to the member that the distribution strategy would select without this
  * one. It is pinned to that member, so that a child that cannot run anywhere does not
- * keep moving. If a standby is promoted instead, the child is not pinned and may come
- * back once. {@link Relocations} keeps it from returning later.
+ * keep moving. If a standby is promoted instead, its role is pinned. {@link Relocations}
+ * keeps the child from returning later.
  */
 final class FailedChildRelocator {
-
-    /**
-     * How long a relocation is remembered, as a multiple of {@code restart.within}. A
-     * child that returns within this time is assumed to have failed on the other member
-     * too.
-     */
-    private static final int RETURN_WINDOWS = 5;
 
     private final LocalMember member;
 
@@ -54,7 +43,7 @@ final class FailedChildRelocator {
 
     private final Claims claims;
 
-    private final Predicate<ChildKey> isPinned;
+    private final MoveRequests moveRequests;
 
     private final Relocations relocations;
 
@@ -64,23 +53,8 @@ final class FailedChildRelocator {
      */
     private final Map<ChildKey, ChildRecord> toRelocate = new LinkedHashMap<>();
 
-    /** The children whose active role this member has passed to a standby. */
-    private final Map<ChildKey, Relocation> passedOn = new HashMap<>();
-
-    /**
-     * A relocation away from this member.
-     *
-     * @param epoch the epoch of the claim that this member gave up
-     */
-    private record Relocation(long epoch, Instant at) {
-    }
-
-    /**
-     * Create an instance.
-     * @param isPinned tests whether another member has moved a child here and pinned it
-     */
     FailedChildRelocator(LocalMember member, LocalChildren children, Registry registry, StrategyCalls strategies,
-            Roles roles, EffectiveSettings effectiveSettings, Claims claims, Predicate<ChildKey> isPinned,
+            Roles roles, EffectiveSettings effectiveSettings, Claims claims, MoveRequests moveRequests,
             Relocations relocations) {
         this.member = member;
         this.children = children;
@@ -89,7 +63,7 @@ final class FailedChildRelocator {
         this.roles = roles;
         this.effectiveSettings = effectiveSettings;
         this.claims = claims;
-        this.isPinned = isPinned;
+        this.moveRequests = moveRequests;
         this.relocations = relocations;
     }
 
@@ -116,7 +90,7 @@ final class FailedChildRelocator {
 
     private boolean belongsOnThisMember(ChildKey key, List<Member> owners) {
         MemberId self = this.member.self();
-        boolean stays = this.effectiveSettings.areMovesPaused() && !this.isPinned.test(key);
+        boolean stays = this.effectiveSettings.areMovesPaused() && !this.moveRequests.isPinned(key);
         return stays || !this.member.membership().self().isUp()
                 || owners.stream().anyMatch((owner) -> owner.id().equals(self));
     }
@@ -128,22 +102,22 @@ final class FailedChildRelocator {
             return;
         }
         Member next = others.stream().filter((member) -> row.claimOf(member.id()) == null).findFirst().orElse(null);
-        boolean standby = this.roles.standbyToPromote(row, claim, others) != null;
-        if (standby ? hasReturned(child, claim) : next == null) {
+        Claim heir = this.roles.standbyToPromote(row, claim, others);
+        // A role that is pinned here has already been tried on another member.
+        if ((heir != null) ? this.moveRequests.isPinned(row.key()) : next == null) {
             remain(child);
             return;
         }
         this.claims.transferToOwner(row, claim, others);
         if (this.registry.calls().isBusy(row.key())) {
-            if (standby) {
-                this.passedOn.keySet().removeIf((key) -> this.registry.view().get(key) == null);
-                this.passedOn.put(row.key(), new Relocation(claim.epoch(), this.member.now()));
+            if (heir != null) {
+                this.moveRequests.pinRole(row.key(), claim.epoch(), heir.member());
             }
             String error = child.current().error();
             this.member.info("Child " + row.key() + " cannot run on this member and is being relocated. "
                     + ((error != null) ? "Last error: " + error : "It has failed here before."));
             // Under another policy, one failed start does not justify a lasting move.
-            boolean lasts = !standby && child.policy().escalation() == RestartPolicy.Escalation.RELOCATE;
+            boolean lasts = heir == null && child.policy().escalation() == RestartPolicy.Escalation.RELOCATE;
             if (lasts) {
                 this.relocations.recordDeparture(row);
             }
@@ -155,18 +129,6 @@ final class FailedChildRelocator {
                         new Message.MoveChild(row.key(), claim.epoch(), next.id(), lasts ? this.member.self() : null));
             }
         }
-    }
-
-    /**
-     * Return whether the child was recently relocated from this member and has returned,
-     * which means that it failed on the other member too.
-     */
-    private boolean hasReturned(LocalChild child, Claim claim) {
-        Relocation last = this.passedOn.get(child.key());
-        return last != null && last.epoch() != claim.epoch()
-                && Duration.between(last.at(), this.member.now())
-                    .dividedBy(RETURN_WINDOWS)
-                    .compareTo(child.policy().within()) < 0;
     }
 
     private void remain(LocalChild child) {

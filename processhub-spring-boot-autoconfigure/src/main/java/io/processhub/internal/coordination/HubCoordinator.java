@@ -323,6 +323,7 @@ public final class HubCoordinator {
             case CoordinatorInput.ChildPrepared prepared -> this.parts.arrivals.prepared(prepared);
             case CoordinatorInput.WorkEnded ended -> this.parts.migration.onWorkEnded(ended);
             case CoordinatorInput.MoveRejected refused -> this.parts.migration.onMoveRejected(refused);
+            case CoordinatorInput.ChildDemoted demoted -> this.parts.migration.onDemoted(demoted);
             case CoordinatorInput.EpochsRequested request -> this.parts.restarts.requestEpochs(request);
             case CoordinatorInput.ClaimSuperseded superseded -> this.parts.restarts.superseded(superseded);
             case CoordinatorInput.ChildFenced fenced -> this.parts.restarts.fenced(fenced);
@@ -388,6 +389,7 @@ public final class HubCoordinator {
             case Message.StartPermitRequest request -> this.parts.limits.receive(request);
             case Message.StartPermits permits -> this.parts.limits.receive(permits);
             case Message.PermittedMoves moves -> this.parts.limits.receive(moves);
+            case Message.ActiveFailures failures -> this.parts.restarts.receive(failures);
             case Message.Records rows -> this.parts.registry.receive(rows);
             case Message.GossipRecords rumours -> this.parts.registry.receive(rumours);
             case Message.Digest digest -> this.parts.registry.synchronizer().receive(digest);

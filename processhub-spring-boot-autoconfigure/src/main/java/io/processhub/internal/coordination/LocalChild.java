@@ -31,12 +31,7 @@ final class LocalChild {
     /** The number of failures in a row after which a standby takes over. */
     private static final int FAILURES_BEFORE_TAKEOVER = 3;
 
-    /**
-     * How much longer than the maximum backoff a replica must be a standby for its
-     * earlier failures to expire. A role that returns sooner has probably failed
-     * elsewhere too.
-     */
-    private static final Duration FAILURE_EXPIRY = Duration.ofMinutes(10);
+    private static final String PARKED_WITH_ACTIVE = "parked with the active replica";
 
     private ChildSpec spec;
 
@@ -68,7 +63,8 @@ final class LocalChild {
 
     private RestartPolicy policy;
 
-    private @Nullable RestartHistory history;
+    /** Created by the first failure. */
+    private @Nullable ReplicaFailures failures;
 
     private ChildPhase phase = ChildPhase.RUNNING;
 
@@ -101,8 +97,16 @@ final class LocalChild {
 
     private boolean relocationPending;
 
-    /** Whether the last incarnation ended a series of failures, or was parked. */
+    /** Whether the last incarnation continued a series of failures. */
     private boolean failing;
+
+    /** Whether it has given up the active role, which the registry does not show yet. */
+    private boolean demoted;
+
+    /** Whether its promotion waits for a start permit. */
+    private boolean promotionQueued;
+
+    private RoleMoves.@Nullable Candidate candidate;
 
     private Instant promotedAt = Instant.MIN;
 
@@ -171,12 +175,17 @@ final class LocalChild {
         this.spec = row.spec();
         this.revision = row.revision();
         this.policy = policy;
-        this.history = null;
+        this.failures = null;
     }
 
     /** Return whether the child is running with outdated arguments. */
     boolean isOutdated() {
         return this.phase == ChildPhase.RUNNING && !Objects.equals(this.args, this.spec.args());
+    }
+
+    /** Return whether a record requires this instance to be updated or restarted. */
+    boolean isOutdatedBy(ChildRecord row, Claim latest) {
+        return latest.incarnation() > this.incarnation || !Objects.equals(this.args, row.spec().args());
     }
 
     /** Return whether the child may be able to hand over its state. */
@@ -225,18 +234,63 @@ final class LocalChild {
     void follow(Claim claim, Instant now) {
         if (claim.role() == Role.ACTIVE && role() == Role.PASSIVE) {
             this.promotedAt = now;
-            if (this.upSince.plus(FAILURE_EXPIRY).plus(this.policy.backoff().max()).isBefore(now)) {
-                this.history = null;
+            this.overdue &= !this.promotionQueued;
+            if (this.failures != null && this.failures.hasExpired(now)) {
+                this.failures = null;
             }
         }
-        else if (claim.role() == Role.PASSIVE && isReplaceable()) {
+        if (this.demoted || claim.role() == Role.PASSIVE && !this.phase.hasThread()) {
             // The role was offered, and the claim remains.
             this.offered = false;
         }
+        this.demoted = false;
+        this.promotionQueued = false;
         this.claim = claim;
         this.renewal = 0;
         this.epochsAbove = (claim.epoch() > this.epochsAbove) ? 0 : this.epochsAbove;
         this.claimChangePending = this.phase == ChildPhase.STOPPING;
+    }
+
+    /** Record that the instance continues as a standby, and has saved its state. */
+    void demote() {
+        this.phase = ChildPhase.RUNNING;
+        this.freezing = false;
+        this.demoted = role() == Role.ACTIVE;
+        this.offered |= this.demoted;
+        this.claim = this.claim.with(Role.PASSIVE);
+    }
+
+    boolean isDemoted() {
+        return this.demoted;
+    }
+
+    void queuePromotion() {
+        this.promotionQueued = true;
+    }
+
+    /** Return the standby that should have the role, or null if this replica should. */
+    RoleMoves.@Nullable Candidate candidate() {
+        return this.candidate;
+    }
+
+    void setCandidate(RoleMoves.@Nullable Candidate candidate) {
+        this.candidate = candidate;
+    }
+
+    void parkWithActive() {
+        hold(true);
+        this.error = PARKED_WITH_ACTIVE;
+    }
+
+    boolean isParkedWithActive() {
+        return PARKED_WITH_ACTIVE.equals(this.error);
+    }
+
+    ReplicaFailures failures() {
+        if (this.failures == null) {
+            this.failures = new ReplicaFailures(key(), this.policy);
+        }
+        return this.failures;
     }
 
     /** Return whether the thread must be notified of a changed claim if it resumes. */
@@ -417,20 +471,17 @@ final class LocalChild {
 
     /** Return whether the child is creating its bean, or has only just been queued. */
     boolean isStarting() {
-        return (this.phase == ChildPhase.QUEUED) ? !this.overdue : this.phase == ChildPhase.RUNNING && !this.up;
+        return (this.phase == ChildPhase.QUEUED || this.phase == ChildPhase.RUNNING && this.promotionQueued)
+                ? !this.overdue : this.phase == ChildPhase.RUNNING && !this.up;
     }
 
     boolean keepsFailing() {
         return this.failing;
     }
 
-    /**
-     * Return whether this is a failing active replica that is parked or has completed its
-     * backoff.
-     */
+    /** Return whether this is a failing active replica that has completed its backoff. */
     boolean isReplaceable() {
-        return this.failing && role() == Role.ACTIVE
-                && (this.phase == ChildPhase.STOPPED || this.phase == ChildPhase.PARKED);
+        return this.failing && role() == Role.ACTIVE && this.phase == ChildPhase.STOPPED;
     }
 
     /** Return whether the child cannot run on this member and should be relocated. */
@@ -470,7 +521,7 @@ final class LocalChild {
 
     /** See {@link RestartHistory#recoveryTime()}. */
     Duration recoveryTime() {
-        return (this.history != null) ? this.history.recoveryTime() : Duration.ZERO;
+        return (this.failures != null) ? this.failures.in(role()).recoveryTime() : Duration.ZERO;
     }
 
     void markRecovering() {
@@ -525,7 +576,8 @@ final class LocalChild {
     void requestRestart() {
         this.failing = false;
         this.unstarted = false;
-        this.history = null;
+        this.failures = null;
+        this.error = isParkedWithActive() ? null : this.error;
     }
 
     void nextIncarnation() {
@@ -562,18 +614,15 @@ final class LocalChild {
             this.error = failed.error();
             return null;
         }
-        if (this.history == null) {
-            this.history = new RestartHistory(this.policy, key().value().hashCode());
-        }
-        RestartDecision decision = this.history.onExit(reason, runningSince(now), now);
+        RestartDecision decision = failures().onExit(role(), reason, runningSince(now), now);
         this.phase = ChildPhase.after(decision);
         this.error = decision.errorAfter(reason, this.error);
         this.ending = (this.phase == ChildPhase.COMPLETED && reason instanceof ExitReason.Failed failure)
                 ? Ending.failed(failure.error()) : Ending.COMPLETED;
         this.relocationPending = this.phase == ChildPhase.PARKED
                 && this.policy.escalation() == RestartPolicy.Escalation.RELOCATE;
-        this.failing = (this.phase == ChildPhase.PARKED) ? !this.relocationPending
-                : this.history.consecutiveRestarts() >= FAILURES_BEFORE_TAKEOVER;
+        this.failing = this.phase == ChildPhase.WAITING
+                && failures().in(role()).consecutiveRestarts() >= FAILURES_BEFORE_TAKEOVER;
         return decision;
     }
 

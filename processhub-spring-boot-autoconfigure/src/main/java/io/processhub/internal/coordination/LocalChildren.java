@@ -127,10 +127,12 @@ final class LocalChildren {
     /**
      * Ask a child to stop and hand over its state.
      * @param forced {@code true} if the child must not defer the request
+     * @param demotes whether the child should continue as a standby instead of ending
      */
-    void freeze(LocalChild child, boolean forced) {
+    void freeze(LocalChild child, boolean forced, boolean demotes) {
         child.freezing();
-        this.member.outbox().add(new Effect.FreezeChild(child.key(), child.startEpoch(), child.incarnation(), forced));
+        this.member.outbox()
+            .add(new Effect.FreezeChild(child.key(), child.startEpoch(), child.incarnation(), forced, demotes));
     }
 
     /**

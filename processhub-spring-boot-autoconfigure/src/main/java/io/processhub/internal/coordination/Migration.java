@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
@@ -24,6 +25,7 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.quorum.VoterCheck;
 import io.processhub.internal.registry.RegistryView;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Migrates local children to other members, a few at a time, as the migration strategy
@@ -90,8 +92,20 @@ final class Migration {
      * progress starts over if its target no longer accepts the child.
      */
     void requestMove(ChildRecord row, Claim held, List<Member> owners) {
-        MemberId target = (this.roles.standbyToPromote(row, held, owners) == null)
-                ? Roles.ownerWithoutClaim(row, owners) : null;
+        Claim heir = this.roles.standbyToPromote(row, held, owners);
+        // The previous release does not report a promotion, so its arrival is not
+        // awaited.
+        MemberId target = (heir == null) ? Roles.ownerWithoutClaim(row, owners)
+                : this.strategies.movesRoles() ? heir.member() : null;
+        Objects.requireNonNull(this.children.get(row.key())).setCandidate(null);
+        enqueue(row, target);
+    }
+
+    /**
+     * Queue a move. A child that has a {@linkplain LocalChild#candidate() candidate} for
+     * its role continues as a standby.
+     */
+    void enqueue(ChildRecord row, @Nullable MemberId target) {
         if (isRetiring(row)) {
             this.moves.cancel(row.key());
         }
@@ -126,7 +140,7 @@ final class Migration {
             this.moves.awaitArrival(key, target, this.member.now().plus(ARRIVAL_TIMEOUT));
         }
         else if (target != null) {
-            // No arrival to wait for, for example because a standby was promoted instead.
+            // No arrival to wait for, for example because the claim was released instead.
             this.moves.arrived(key);
         }
         this.moves.end(key);
@@ -225,11 +239,11 @@ final class Migration {
         MemberId target = move.target();
         Member member = (target == null || this.member.isDraining() && this.moves.isUnresponsive(target)) ? null
                 : this.member.membership().findUp(target);
-        if (member != null && this.roles.movesHot(child)) {
+        if (member != null && this.roles.movesHot(child) && this.view.claimOf(key, member.id()) == null) {
             this.toPrepare.computeIfAbsent(member.node(), (node) -> new ArrayList<>()).add(child.spec());
             this.member.later(this.strategies.migrationTimeout(), () -> onPrepareTimeout(key, move));
         }
-        else if (this.roles.handsOver(child)) {
+        else if (this.roles.handsOver(child) || child.candidate() != null) {
             // Hand over the state without creating the bean in advance: the move is cold,
             // or the target already has a replica, is not known yet, or is unresponsive.
             this.work.await(child, move, () -> freeze(child, move));
@@ -319,7 +333,17 @@ final class Migration {
     /** Ask the child to hand over its state. The move continues when it has ended. */
     private void freeze(LocalChild child, MoveQueue.Move move) {
         leaves(move);
-        this.children.freeze(child, this.member.isDraining() || warnIfForced(child));
+        this.children.freeze(child, this.member.isDraining() || warnIfForced(child), child.candidate() != null);
+    }
+
+    /** Continue the move of a role that a running child has given up. */
+    void onDemoted(CoordinatorInput.ChildDemoted demoted) {
+        LocalChild child = this.children.find(demoted.key(), demoted.epoch(), demoted.incarnation());
+        if (child != null && child.isRunningOrFreezing()) {
+            child.demote();
+            onChildLeft(demoted.key());
+            this.children.reconsider(demoted.key());
+        }
     }
 
     /** Resume a child that has deferred its move or cannot hand over its state. */

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Handles manual moves. The member on which the application requests a move sends an
  * order to the member that runs the child; this class implements both sides. A moved
  * child is <em>pinned</em>: it stays on its new member until the membership changes or a
- * rebalance is requested. {@link Relocations} can extend that.
+ * rebalance is requested. {@link Relocations} extends that for a relocated child, and for
+ * the active role of a child with standbys.
  */
 final class MoveRequests {
 
@@ -117,8 +118,12 @@ final class MoveRequests {
         if (claim == null) {
             return "no member holds the child; it is about to start on its owner";
         }
-        if (row.claimOf(call.target()) != null) {
+        Claim there = row.claimOf(call.target());
+        if (there != null && (there.role() == Role.ACTIVE || !this.strategies.movesRoles())) {
             return "the child is already on member " + call.target();
+        }
+        if (there != null && there.error() != null) {
+            return "its standby on member " + call.target() + " is failing: " + there.error();
         }
         if (!target.knows(row.spec().type())) {
             return "member " + call.target() + " does not have the child type '" + row.spec().type() + "'";
@@ -139,8 +144,12 @@ final class MoveRequests {
         if (claim == null || claim.epoch() != order.epoch() || target == null) {
             return;
         }
-        this.member.send(target.node(), order);
-        this.pinned.remove(order.key());
+        boolean hasStandby = this.view.find(order.key())
+            .stream()
+            .flatMap((row) -> row.claims().stream())
+            .anyMatch((other) -> other.role() == Role.PASSIVE);
+        this.member.send(target.node(), hasStandby ? lasting(order.key(), order.epoch(), target.id()) : order);
+        unpin(order.key());
         Order latest = new Order(order.target(), this.member.now());
         this.orders.put(order.key(), latest);
         this.children.reconsider(order.key());
@@ -152,10 +161,38 @@ final class MoveRequests {
     }
 
     /**
+     * Keep the active role on another member, as if the child had been relocated there.
+     */
+    void pinRole(ChildKey key, long epoch, MemberId holder) {
+        Member target = this.member.membership().findUp(holder);
+        if (target != null) {
+            this.member.send(target.node(), lasting(key, epoch, holder));
+        }
+    }
+
+    private Message.MoveChild lasting(ChildKey key, long epoch, MemberId target) {
+        return new Message.MoveChild(key, epoch, target, this.member.self());
+    }
+
+    void unpin(ChildKey key) {
+        this.pinned.remove(key);
+    }
+
+    /** Return whether a child is to move manually from this member. */
+    boolean isMoving(ChildKey key) {
+        return this.orders.containsKey(key);
+    }
+
+    private static boolean isActiveOn(MemberId member, ChildRecord row) {
+        Claim claim = row.claimOf(member);
+        return claim != null && claim.role() == Role.ACTIVE;
+    }
+
+    /**
      * Return the members on which a child should run. These are the given owners,
      * adjusted for manual moves, paused moves and cordoning. During a manual move only
      * the target is returned. Otherwise a standby on another member would be promoted
-     * instead.
+     * instead. If the target has a standby, this member follows it and keeps its replica.
      */
     List<Member> redirected(ChildRecord row, List<Member> owners) {
         if (this.pinned.contains(row.key())) {
@@ -163,7 +200,7 @@ final class MoveRequests {
         }
         Order wanted = this.orders.get(row.key());
         Member target = (wanted == null) ? null : this.member.membership().findUp(wanted.target());
-        if (target == null || row.claimOf(this.member.self()) == null || row.claimOf(target.id()) != null) {
+        if (target == null || row.claimOf(this.member.self()) == null || isActiveOn(target.id(), row)) {
             this.orders.remove(row.key());
             if (this.effectiveSettings.areMovesPaused()) {
                 return holdersFirst(row, owners);
@@ -171,7 +208,8 @@ final class MoveRequests {
             boolean keeps = this.member.membership().findUp(this.member.self()) == null;
             return keeps ? withSelf(row, owners, owners.size()) : owners;
         }
-        return List.of(target);
+        return (row.claimOf(target.id()) == null || this.member.isDraining()) ? List.of(target)
+                : List.of(target, this.member.membership().self());
     }
 
     /** Add this member to the owners, so that the child stays here. */
@@ -276,7 +314,7 @@ final class MoveRequests {
             else if (row.isPaused()) {
                 end(call, PAUSED);
             }
-            else if (row.claimOf(call.target()) != null) {
+            else if (isActiveOn(call.target(), row)) {
                 end(call, null);
             }
         });

@@ -15,22 +15,22 @@ import io.processhub.internal.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Promotes a standby when the active replica is lost, keeps failing or must leave, and
- * notifies running children when their claim changes. The active role moves for no other
- * reason, not even when a member that the distribution strategy prefers joins or returns.
+ * Promotes a standby when the active replica is lost or must leave, or when
+ * {@link RoleMoves} decides so. Also notifies running children when their claim changes.
  */
-record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Roles roles, Quarantine quarantine) {
+record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Roles roles, Quarantine quarantine,
+        StartLimits limits, Arrivals arrivals) {
 
     /**
      * Return whether a replicated child lacks a working active replica, has lost one of
-     * its members, or has too many replicas.
+     * its members, has too many replicas, or is active on the wrong member.
      */
     boolean needsDecision(ChildRecord row, Claim held, LocalChild child) {
         if (row.claims().size() == 1 && held.role() == Role.ACTIVE) {
-            return false;
+            return child.isDemoted();
         }
         return this.roles.lacksActive(row) || this.roles.hasDepartedHolder(row) || this.roles.hasSurplus(row)
-                || child.isReplaceable();
+                || child.isReplaceable() || child.isDemoted() || child.candidate() != null;
     }
 
     /**
@@ -83,41 +83,38 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
     boolean promoteSuccessor(ChildRecord row, Claim held, List<Member> owners) {
         Set<MemberId> gone = this.roles.departedHolders(row);
         gone.add(held.member());
-        return passRole(row, held, this.roles.standbyToPromote(row, held, owners), gone);
+        Claim heir = this.roles.standbyToPromote(row, held, owners);
+        if (heir != null) {
+            passRole(row, held, heir, gone);
+        }
+        return heir != null;
     }
 
     /**
-     * Swap the roles of a local active replica that keeps failing and a healthy standby.
-     * This member keeps its claim and its restart history, so the backoff continues if
-     * the role returns.
-     * @return whether the roles are being swapped
+     * Promote a standby in place of a local replica that is no longer working.
+     * @param gone the members that lose their claims
+     * @return whether the command was issued, which first requires a grant
      */
-    boolean replaceFailing(ChildRecord row, LocalChild child) {
-        return child.isReplaceable()
-                && passRole(row, child.current(), this.roles.healthyStandby(row), this.roles.departedHolders(row));
-    }
-
-    private boolean passRole(ChildRecord row, Claim held, @Nullable Claim heir, Set<MemberId> gone) {
-        if (heir == null) {
-            return false;
-        }
+    boolean passRole(ChildRecord row, Claim held, Claim heir, Set<MemberId> gone) {
         OptionalLong granted = this.roles.requestTransferEpoch(row, Role.ACTIVE, heir.member());
         if (granted.isPresent()) {
             this.children.offer(row.key());
             this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), gone, heir.member(), granted.getAsLong(),
                     Quarantine.markOf(held)));
         }
-        return true;
+        return granted.isPresent();
     }
 
     /**
      * Apply a role change or a promotion to a local child. A promoted standby becomes
-     * active only after the voters have reserved the child for this member.
+     * active only after the voters have reserved the child for this member, and with a
+     * start permit if its type is limited.
      * @return {@code false} if the claim under which the child runs no longer exists
      */
     boolean follows(LocalChild child, ChildRecord row, Claim claim) {
         if (claim.epoch() == child.epoch()) {
-            if (claim.role() != child.role()) {
+            // A demoted child becomes active again only under a new epoch.
+            if (claim.role() != (child.isDemoted() ? Role.ACTIVE : child.role())) {
                 follow(child, claim);
             }
             return true;
@@ -130,14 +127,21 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
                 || row.startId() != child.startId()) {
             return false;
         }
-        if (Quarantine.markOf(claim) != null) {
-            // The child may have crashed its previous member, so it must not become
-            // active. Stop it; the quarantine then decides when it starts again.
+        boolean promoted = claim.role() == Role.ACTIVE;
+        // The child may have crashed its previous member, and the quarantine decides when
+        // it starts again. An outdated instance must not work either, and a leaving
+        // member
+        // has no time to wait for a permit.
+        if (Quarantine.markOf(claim) != null || promoted && (child.isOutdatedBy(row, claim)
+                || this.member.isDraining() && this.limits.isLimited(row.spec().type()))) {
             this.children.stop(child);
             return false;
         }
-        if (!row.isRemoved() && !row.isPaused() && this.roles.permit(row.key(), claim)) {
+        if (!row.isRemoved() && !row.isPaused() && this.roles.permit(row.key(), claim)
+                && (!promoted || this.limits.admitsPromotion(child))) {
             follow(child, claim);
+            this.arrivals.up(row.key(), promoted && this.roles.strategies().movesRoles());
+            this.children.invalidatePlacement(row.key());
         }
         return true;
     }

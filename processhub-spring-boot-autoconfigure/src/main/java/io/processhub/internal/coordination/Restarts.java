@@ -4,19 +4,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.TreeMap;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
+import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.RestartPolicy;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.QuorumStatus;
 import io.processhub.internal.registry.Registry;
@@ -174,6 +178,10 @@ final class Restarts {
             child.markDeleted();
         }
         recordExit(child, signal.reason(), decision);
+        ChildRecord row = this.registry.view().get(signal.key());
+        if (row != null && decision != null) {
+            this.roles.shareFailures(row, child);
+        }
         if (decision instanceof RestartDecision.Restart restart) {
             if (child.completedQuickly(signal.reason(), this.member.now()) && this.returning.add(child.spec().type())) {
                 this.member.warn("Child " + child.key()
@@ -185,6 +193,13 @@ final class Restarts {
         }
         else if (decision instanceof RestartDecision.Park park && !child.needsRelocation()) {
             this.member.publishEvent(new ProcessHubEvent.ChildParked(signal.key(), signal.epoch(), park.error()));
+        }
+    }
+
+    void receive(Message.ActiveFailures failures) {
+        LocalChild child = this.children.get(failures.key());
+        if (child != null && child.startId() == failures.startId()) {
+            child.failures().adopt(failures.history(), this.member.now());
         }
     }
 
@@ -210,14 +225,22 @@ final class Restarts {
         if (row == null || claim == null || claim.epoch() != request.epoch()) {
             return;
         }
-        if (this.registry.calls().isBusy(request.key())) {
-            this.member.later(this.retryDelay, () -> restart(request));
-            return;
-        }
+        Map<MemberId, Long> others = new TreeMap<>();
+        row.claims()
+            .stream()
+            .filter((other) -> request.all() && !other.equals(claim))
+            .forEach((other) -> others.put(other.member(), other.incarnation() + 1L));
+        submit(new RegistryCommand.Update(request.key(), claim.member(), claim.epoch(), Claim.State.RUNNING,
+                claim.incarnation() + 1, claim.error(), null, others));
+    }
 
-        this.registry.calls()
-            .add(new RegistryCommand.Update(request.key(), claim.member(), claim.epoch(), Claim.State.RUNNING,
-                    claim.incarnation() + 1, claim.error()));
+    private void submit(RegistryCommand command) {
+        if (this.registry.calls().isBusy(command.key())) {
+            this.member.later(this.retryDelay, () -> submit(command));
+        }
+        else {
+            this.registry.calls().add(command);
+        }
     }
 
     private void restart(LocalChild child, int after) {
@@ -304,6 +327,10 @@ final class Restarts {
             this.member.work().soon(spec.key());
             held = true;
         }
+        if (!held && this.roles.isStandbyOfParked(row, claim)) {
+            child.parkWithActive();
+            held = true;
+        }
         if (held || !enqueue(child, false)) {
             this.arrivals.started(spec.key());
         }
@@ -325,13 +352,33 @@ final class Restarts {
         }
     }
 
+    /** Return whether a child may be stopped in order to start again. */
+    boolean mayRestart(LocalChild child) {
+        return child.phase() != ChildPhase.RUNNING || this.limits.admitsRestart(child);
+    }
+
+    /** Park a standby while the active replica is parked, and restart it afterward. */
+    void followActive(ChildRecord row, Claim claim, LocalChild child) {
+        boolean parked = this.roles.isStandbyOfParked(row, claim);
+        if (parked && child.phase() == ChildPhase.RUNNING) {
+            this.children.stop(child);
+        }
+        else if (parked && child.phase().awaitsStart()) {
+            child.parkWithActive();
+        }
+        else if (!parked && child.phase() == ChildPhase.PARKED && child.isParkedWithActive()
+                && this.roles.liveActive(row) != null) {
+            beginRestart(child);
+        }
+    }
+
     /**
      * Stop a child so that it restarts with its new arguments, handing over its state if
      * possible.
      */
     void endOutdated(LocalChild child) {
         if (child.mayFreeze() && this.roles.handsOver(child)) {
-            this.children.freeze(child, true);
+            this.children.freeze(child, true, false);
         }
         else {
             this.children.stop(child);

@@ -17,8 +17,10 @@ import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Message;
 import io.processhub.internal.quorum.LeaseTimes;
 import io.processhub.internal.quorum.QuorumProtocol;
+import io.processhub.internal.restart.RestartSummary;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,11 +174,15 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
     /**
      * Return the standby to promote, or {@code null} if there is none. Standbys on owners
      * take precedence, then those on the oldest members. A parked standby is chosen only
-     * if there is no other.
+     * if there is no other, and one on a cordoned member only if no owner can start the
+     * child.
      */
     @Nullable Claim successor(ChildRecord row, List<Member> owners) {
         Claim parked = null;
         for (Claim claim : inOrder(live(row), owners)) {
+            if (this.strategies.movesRoles() && !isAccepting(claim) && ownerWithoutClaim(row, owners) != null) {
+                continue;
+            }
             if (claim.state() != Claim.State.FAILED) {
                 return claim;
             }
@@ -208,16 +214,45 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
     @Nullable Claim healthyStandby(ChildRecord row) {
         List<Claim> claims = new ArrayList<>(row.claims());
         Collections.rotate(claims, -claims.indexOf(row.claimOf(this.member.self())));
-        return claims.stream()
-            .filter((claim) -> claim.role() == Role.PASSIVE && this.strategies.hasOneActive(row.key()))
-            .filter((claim) -> claim.state() == Claim.State.RUNNING && claim.error() == null)
-            .filter((claim) -> this.member.membership()
-                .staying()
+        return claims.stream().filter((claim) -> isHealthyStandby(row, claim)).findFirst().orElse(null);
+    }
+
+    boolean isHealthyStandby(ChildRecord row, Claim claim) {
+        return claim.role() == Role.PASSIVE && claim.state() == Claim.State.RUNNING && claim.error() == null
+                && this.strategies.hasOneActive(row.key()) && isAccepting(claim);
+    }
+
+    /** Return whether a claim's member is present, and neither cordoned nor leaving. */
+    private boolean isAccepting(Claim claim) {
+        List<Member> members = this.member.membership().members();
+        return members.stream().anyMatch((other) -> other.id().equals(claim.member()) && other.isUp());
+    }
+
+    /** Return the claim of the one active replica, unless its member is down. */
+    @Nullable Claim liveActive(ChildRecord row) {
+        return row.active().filter((claim) -> !this.member.isDown(claim.member())).orElse(null);
+    }
+
+    /** Return whether a claim is a standby of a child that is parked or quarantined. */
+    boolean isStandbyOfParked(ChildRecord row, Claim claim) {
+        Claim active = (claim.role() == Role.PASSIVE) ? liveActive(row) : null;
+        return active != null && active.state() == Claim.State.FAILED;
+    }
+
+    /**
+     * Send the failures of a local active replica to the child's standbys. A parked child
+     * begins with an empty history on the next member that it moves to.
+     */
+    void shareFailures(ChildRecord row, LocalChild child) {
+        if (has(row.claims(), Role.PASSIVE) && child.role() == Role.ACTIVE && this.strategies.movesRoles()) {
+            Message failures = new Message.ActiveFailures(row.key(), row.startId(), (child.phase() == ChildPhase.PARKED)
+                    ? RestartSummary.EMPTY : child.failures().in(Role.ACTIVE).summary(this.member.now()));
+            this.member.membership()
+                .others()
                 .stream()
-                .map(Member::id)
-                .anyMatch(claim.member()::equals))
-            .findFirst()
-            .orElse(null);
+                .filter((other) -> row.claimOf(other.id()) != null)
+                .forEach((other) -> this.member.send(other.node(), failures));
+        }
     }
 
     /** Return whether a child has more replicas than it should have. */

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * cannot collect them.
  * <p>
  * A running child obtains its permit before it begins to move, and passes it to the
- * target, so that it is not down while it waits.
+ * target, so that it is not down while it waits. The same holds for an update or a
+ * requested restart. The promotion of a standby counts as a start.
  */
 final class StartLimits {
 
@@ -43,8 +44,8 @@ final class StartLimits {
     /** How long a permit is available to moves, unless they wait for the voters. */
     private static final Duration SPARE_TIME = Duration.ofMillis(250);
 
-    /** How long the permit of a move is valid on its target. */
-    private static final Duration MOVE_TIME = Duration.ofSeconds(10);
+    /** How long a permit that was obtained in advance is valid. */
+    private static final Duration PERMIT_TIME = Duration.ofSeconds(10);
 
     /** How long an issuer may leave a request without any response. */
     private static final Duration SILENCE = Duration.ofSeconds(5);
@@ -58,7 +59,7 @@ final class StartLimits {
 
     private final Map<String, Limit> limits = new TreeMap<>();
 
-    /** The arriving children that have a permit, with the time at which it expires. */
+    /** The children that have a permit in advance, with the time at which it expires. */
     private final Map<ChildKey, Instant> permitted = new HashMap<>();
 
     /**
@@ -76,6 +77,9 @@ final class StartLimits {
     private static final class Limit {
 
         private final SequencedMap<ChildKey, BooleanSupplier> queue = new LinkedHashMap<>();
+
+        /** The running children that wait for a permit to restart. */
+        private final SequencedMap<ChildKey, BooleanSupplier> restarts = new LinkedHashMap<>();
 
         private Duration interval = Duration.ZERO;
 
@@ -100,7 +104,7 @@ final class StartLimits {
         /** How many moves lacked a permit in the latest round of moves. */
         private int moves;
 
-        private boolean movesNext;
+        private boolean runningNext;
 
     }
 
@@ -118,7 +122,8 @@ final class StartLimits {
             if (!intervals.containsKey(type)) {
                 Limit lifted = Objects.requireNonNull(this.limits.remove(type));
                 closeIssuer(lifted);
-                startQueued(lifted, Integer.MAX_VALUE);
+                startQueued(lifted.queue, Integer.MAX_VALUE);
+                startQueued(lifted.restarts, Integer.MAX_VALUE);
             }
         }
     }
@@ -170,14 +175,14 @@ final class StartLimits {
     }
 
     /**
-     * Queue the start of a child, unless it needs no permit or has arrived with one.
-     * Children that have moved here or are on trial go first.
+     * Queue the start of a child, unless it needs no permit or already has one. Children
+     * that have moved here or are on trial go first.
      * @param start called when there is a permit; returns whether it was used
      * @return whether the start was queued
      */
     boolean enqueue(LocalChild child, BooleanSupplier start) {
         Limit limit = this.limits.get(child.spec().type());
-        if (limit == null || child.isArriving() && this.permitted.remove(child.key()) != null) {
+        if (limit == null || this.permitted.remove(child.key()) != null) {
             return false;
         }
         if (child.isArriving() || Quarantine.markOf(child.current()) != null) {
@@ -189,10 +194,45 @@ final class StartLimits {
         return true;
     }
 
-    private static int startQueued(Limit limit, int permits) {
+    /**
+     * Return whether a standby may become active, and use its permit. Otherwise it goes
+     * first in the queue, because the child is down.
+     */
+    boolean admitsPromotion(LocalChild child) {
+        Limit limit = this.limits.get(child.spec().type());
+        if (limit == null || this.permitted.remove(child.key()) != null) {
+            return true;
+        }
+        if (limit.queue.replace(child.key(), () -> permitRunning(child)) == null) {
+            limit.queue.putFirst(child.key(), () -> permitRunning(child));
+        }
+        child.queuePromotion();
+        return false;
+    }
+
+    /** Return whether a running child has a permit for its next start, or request one. */
+    boolean admitsRestart(LocalChild child) {
+        Limit limit = this.limits.get(child.spec().type());
+        if (limit == null || this.permitted.containsKey(child.key())) {
+            return true;
+        }
+        limit.restarts.put(child.key(), () -> permitRunning(child));
+        return false;
+    }
+
+    private boolean permitRunning(LocalChild child) {
+        boolean needed = child.phase() == ChildPhase.RUNNING && !this.permitted.containsKey(child.key());
+        if (needed) {
+            permit(List.of(child.key()));
+        }
+        this.member.work().soon(child.key());
+        return needed;
+    }
+
+    private static int startQueued(SequencedMap<ChildKey, BooleanSupplier> queue, int permits) {
         int left = permits;
-        while (left > 0 && !limit.queue.isEmpty()) {
-            left -= limit.queue.pollFirstEntry().getValue().getAsBoolean() ? 1 : 0;
+        while (left > 0 && !queue.isEmpty()) {
+            left -= queue.pollFirstEntry().getValue().getAsBoolean() ? 1 : 0;
         }
         return left;
     }
@@ -254,22 +294,28 @@ final class StartLimits {
             return;
         }
         limit.respondedAt = this.member.now();
-        // Children that keep failing must not take all permits from the moves.
-        int forMoves = 0;
-        for (int i = 0; i < permits.count() && forMoves < limit.moves; i++) {
-            limit.movesNext = !limit.movesNext;
-            forMoves += limit.movesNext ? 1 : 0;
+        // Children that keep failing must not take all permits from the running ones.
+        int forRunning = 0;
+        for (int i = 0; i < permits.count() && forRunning < limit.moves + limit.restarts.size(); i++) {
+            limit.runningNext = !limit.runningNext;
+            forRunning += limit.runningNext ? 1 : 0;
         }
-        limit.spare = forMoves + startQueued(limit, permits.count() - forMoves);
+        forRunning += startQueued(limit.queue, permits.count() - forRunning);
+        int forMoves = Math.min(forRunning, limit.moves);
+        limit.spare = forMoves + startQueued(limit.restarts, forRunning - forMoves);
         if (permits.count() > 0) {
             limit.request = 0;
         }
     }
 
     void receive(Message.PermittedMoves moves) {
-        Instant end = this.member.now().plus(MOVE_TIME);
-        moves.keys().forEach((key) -> this.permitted.put(key, end));
-        this.member.timers().at(end, () -> moves.keys().forEach((key) -> this.permitted.remove(key, end)));
+        permit(moves.keys());
+    }
+
+    private void permit(List<ChildKey> keys) {
+        Instant end = this.member.now().plus(PERMIT_TIME);
+        keys.forEach((key) -> this.permitted.put(key, end));
+        this.member.timers().at(end, () -> keys.forEach((key) -> this.permitted.remove(key, end)));
     }
 
     /** Request the permits that are needed, and pass on those of moves. */
@@ -281,7 +327,7 @@ final class StartLimits {
 
     private void request(String type, Limit limit) {
         Instant now = this.member.now();
-        int needed = limit.queue.size() + limit.moves;
+        int needed = limit.queue.size() + limit.restarts.size() + limit.moves;
         if (needed > 0 && (limit.request == 0 || !now.isBefore(limit.nextRequest))) {
             limit.request = (limit.request == 0) ? this.member.nextSequence() : limit.request;
             limit.nextRequest = now.plus(RETRY_INTERVAL);

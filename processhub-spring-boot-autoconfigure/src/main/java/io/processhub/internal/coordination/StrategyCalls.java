@@ -3,6 +3,7 @@ package io.processhub.internal.coordination;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,6 +85,11 @@ final class StrategyCalls {
     boolean hasOneActive(ChildKey key) {
         return ChildTraits.of(key).neverOverlaps()
                 || this.redundancyGuard.invoke(() -> this.settings.strategies().redundancy().hasOneActive(), true);
+    }
+
+    /** Return whether the versions of all members support moves of the active role. */
+    boolean movesRoles() {
+        return this.settings.movesRoles();
     }
 
     /**
@@ -216,7 +222,8 @@ final class StrategyCalls {
         @Override
         public List<MemberId> holders(ChildKey key) {
             ChildRecord row = this.view.get(key);
-            return (row == null || row.isRemoved()) ? List.of() : row.claims().stream().map(Claim::member).toList();
+            return (row == null || row.isRemoved()) ? List.of()
+                    : row.claims().stream().sorted(Comparator.comparing(Claim::role)).map(Claim::member).toList();
         }
 
         @Override

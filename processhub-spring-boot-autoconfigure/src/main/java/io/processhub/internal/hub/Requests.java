@@ -33,7 +33,6 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.ReservedMetadata;
-import io.processhub.internal.protocol.RestartTarget;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.internal.runtime.Requester;
@@ -310,19 +309,20 @@ final class Requests {
             }));
     }
 
-    /** Restart a child, preferring a replica that is parked. */
+    /** Restart all replicas of a child. */
     void restart(ChildKey key) {
         this.gate.requireChanges();
         if (this.view.find(key).filter(ChildRecord::isPaused).isPresent()) {
             throw new IllegalArgumentException(
                     "Child '" + key + "' cannot be restarted because it is paused. Resume it instead.");
         }
-        Claim claim = this.view.find(key)
-            .flatMap(RestartTarget::of)
+        CoordinatorInput.Restart request = this.view.find(key)
+            .filter((row) -> !row.claims().isEmpty())
+            .map(CoordinatorInput.Restart::all)
             .orElseThrow(() -> new IllegalArgumentException("Child '" + key
                     + "' cannot be restarted because it does not exist or is not assigned to a member yet."));
-        OperatorCommandRouter.logRequest(this.hubId, "restart child " + key + " on " + claim.member());
-        this.loop.accept(new CoordinatorInput.Restart(key, claim.member(), claim.epoch()));
+        OperatorCommandRouter.logRequest(this.hubId, "restart child " + key + " on " + request.holder());
+        this.loop.accept(request);
     }
 
     /** Quarantined children are skipped, because each of them could crash a member. */
@@ -330,8 +330,8 @@ final class Requests {
         this.gate.requireChanges();
         Set<ChildKey> restarted = new LinkedHashSet<>();
         this.view.forEach((row) -> row.claims().forEach((claim) -> {
-            if (claim.state() == Claim.State.FAILED && !QuarantineMark.isQuarantined(claim) && !row.isRemoved()
-                    && !row.isPaused() && selected.test(row.spec())) {
+            if (claim.state() == Claim.State.FAILED && row.claims().stream().noneMatch(QuarantineMark::isQuarantined)
+                    && !row.isRemoved() && !row.isPaused() && selected.test(row.spec())) {
                 restarted.add(row.key());
                 this.loop.accept(new CoordinatorInput.Restart(row.key(), claim.member(), claim.epoch()));
             }

@@ -170,7 +170,7 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
     }
 
     /** Return whether a child has a future or a section that has not ended. */
-    synchronized boolean continues(ChildKey key) {
+    public synchronized boolean continues(ChildKey key) {
         return !this.running.isEmpty()
                 && this.running.stream().anyMatch((piece) -> piece.detachedAt != null && piece.key.equals(key));
     }

@@ -8,6 +8,7 @@ import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
+import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
@@ -240,6 +241,11 @@ public sealed interface CoordinatorInput {
     record ChildFenced(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
     }
 
+    /** A child instance has stopped working and saved its state, and is now a standby. */
+    record ChildDemoted(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
+
+    }
+
     /** A child's bean has been created and is running. */
     record ChildUp(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
     }
@@ -363,8 +369,22 @@ public sealed interface CoordinatorInput {
     record Move(long request, ChildKey key, MemberId target) implements CoordinatorInput {
     }
 
-    /** A request to restart the child that runs under the given claim. */
-    record Restart(ChildKey key, MemberId holder, long epoch) implements CoordinatorInput {
+    /**
+     * A request to restart the replica that runs under the given claim.
+     *
+     * @param all whether the child's other replicas restart too
+     */
+    record Restart(ChildKey key, MemberId holder, long epoch, boolean all) implements CoordinatorInput {
+
+        public Restart(ChildKey key, MemberId holder, long epoch) {
+            this(key, holder, epoch, false);
+        }
+
+        /** Return the request to restart all replicas of a child that has claims. */
+        public static Restart all(ChildRecord row) {
+            Claim claim = row.active().orElse(row.claims().getFirst());
+            return new Restart(row.key(), claim.member(), claim.epoch(), true);
+        }
     }
 
     /**

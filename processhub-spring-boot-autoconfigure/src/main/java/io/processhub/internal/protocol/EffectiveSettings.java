@@ -36,6 +36,8 @@ public final class EffectiveSettings {
     /** Whether all members apply a child's own number of replicas. */
     private volatile boolean childReplicas = true;
 
+    private volatile boolean movesRoles = true;
+
     /**
      * Create an instance for a member that has not seen any other member yet.
      * @param strategies the strategies for this member's own settings
@@ -52,7 +54,7 @@ public final class EffectiveSettings {
     private void introduce() {
         this.member.membership()
             .profile(this.member.self(), new MemberProfile(this.own.values(), this.pause, true,
-                    this.own.startIntervals(), new LimitMessage.Limits(this.own.messageLimits()), true));
+                    this.own.startIntervals(), new LimitMessage.Limits(this.own.messageLimits()), true, true));
     }
 
     /** Return the strategies that all members currently use. */
@@ -104,6 +106,11 @@ public final class EffectiveSettings {
         return this.differences;
     }
 
+    /** Return whether the versions of all members support moves of the active role. */
+    public boolean movesRoles() {
+        return this.movesRoles;
+    }
+
     /** Return whether moves of running children are paused. */
     public boolean areMovesPaused() {
         return this.pause.on();
@@ -152,6 +159,9 @@ public final class EffectiveSettings {
         this.childReplicas = membership.members()
             .stream()
             .allMatch((member) -> membership.profile(member.id()).childReplicas());
+        this.movesRoles = membership.members()
+            .stream()
+            .allMatch((member) -> membership.profile(member.id()).movesRoles());
         Map<String, String> found = new TreeMap<>();
         this.member.membership().members().forEach((member) -> compare(member, found));
         List<String> now = List.copyOf(found.values());

@@ -20,12 +20,15 @@ import org.jspecify.annotations.Nullable;
  * limits, or {@code null} if its version is unsupported
  * @param limits its limits of messages, or {@code null} if its version is unsupported
  * @param childReplicas whether its version applies a child's own number of replicas
+ * @param movesRoles whether its version takes part in moves of the active role, and
+ * accepts {@link Message.ActiveFailures}
  */
 public record MemberProfile(Map<String, String> settings, @Nullable MovePause pause, boolean hostsRanges,
-        @Nullable Map<String, Duration> startIntervals, LimitMessage.@Nullable Limits limits, boolean childReplicas) {
+        @Nullable Map<String, Duration> startIntervals, LimitMessage.@Nullable Limits limits, boolean childReplicas,
+        boolean movesRoles) {
 
     /** The profile of a member that has not sent one. */
-    public static final MemberProfile NONE = new MemberProfile(Map.of(), null, false, null, null, true);
+    public static final MemberProfile NONE = new MemberProfile(Map.of(), null, false, null, null, true, false);
 
     public MemberProfile {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));

@@ -12,6 +12,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.internal.restart.RestartSummary;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +24,8 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
         Message.ChildrenPrepared, Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest,
         Message.SyncRequest, Message.SyncEnd, Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled,
         Message.Watching, Message.Stalls, Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets,
-        Message.StartPermitRequest, Message.StartPermits, Message.PermittedMoves, VotingMessage, CallMessage,
-        EntityMessage, ErasureMessage, LimitMessage {
+        Message.StartPermitRequest, Message.StartPermits, Message.PermittedMoves, Message.ActiveFailures, VotingMessage,
+        CallMessage, EntityMessage, ErasureMessage, LimitMessage {
 
     /**
      * The protocol version that this release announces, and the oldest that it works
@@ -101,8 +102,8 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
      * A request to the member that runs a child to hand the child over.
      *
      * @param epoch the epoch of that member's claim
-     * @param failedOn the member from which the child's restart policy has relocated it,
-     * or {@code null} for any other move
+     * @param failedOn the member from which the child was relocated or its active role
+     * has moved, or {@code null} for any other move
      */
     record MoveChild(ChildKey key, long epoch, MemberId target, @Nullable MemberId failedOn) implements Message {
 
@@ -369,6 +370,14 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
         public PermittedMoves {
             keys = List.copyOf(keys);
         }
+    }
+
+    /**
+     * Passes the failures of a child's active replicas to a standby, which continues to
+     * count them if it is promoted.
+     */
+    record ActiveFailures(ChildKey key, long startId, RestartSummary history) implements Message {
+
     }
 
 }

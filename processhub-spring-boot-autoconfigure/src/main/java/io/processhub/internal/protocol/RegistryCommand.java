@@ -175,9 +175,17 @@ public sealed interface RegistryCommand {
 
     /**
      * Updates the status and role of a replica. A higher incarnation number restarts it.
+     *
+     * @param others the incarnation numbers that other replicas receive, even if this
+     * replica has left or one of them has been promoted meanwhile
      */
     record Update(ChildKey key, MemberId member, long epoch, Claim.State state, int incarnation, @Nullable String error,
-            @Nullable Role role) implements RegistryCommand {
+            @Nullable Role role, Map<MemberId, Long> others) implements RegistryCommand {
+
+        public Update(ChildKey key, MemberId member, long epoch, Claim.State state, int incarnation,
+                @Nullable String error, @Nullable Role role) {
+            this(key, member, epoch, state, incarnation, error, role, Map.of());
+        }
 
         public Update(ChildKey key, MemberId member, long epoch, Claim.State state, int incarnation,
                 @Nullable String error) {
@@ -186,18 +194,23 @@ public sealed interface RegistryCommand {
 
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
-            Claim held = held(current, this.member, this.epoch);
-            if (current == null || held == null) {
-                return current;
+            if (current == null) {
+                return null;
             }
-            Claim updated = held.with(this.state, this.incarnation, this.error)
-                .with((this.role != null) ? this.role : held.role());
-            if (updated.equals(held)) {
-                return current;
+            List<Claim> claims = current.claims().stream().map(this::applyTo).toList();
+            return claims.equals(current.claims()) ? current
+                    : changed(current, current.epoch(), claims, current.removedAt());
+        }
+
+        private Claim applyTo(Claim claim) {
+            if (claim.member().equals(this.member) && claim.epoch() == this.epoch) {
+                // A late status report must not cancel a requested restart.
+                return claim.with(this.state, Math.max(claim.incarnation(), this.incarnation), this.error)
+                    .with((this.role != null) ? this.role : claim.role());
             }
-            List<Claim> claims = new ArrayList<>(current.claims());
-            claims.set(claims.indexOf(held), updated);
-            return changed(current, current.epoch(), claims, current.removedAt());
+            int restarted = this.others.getOrDefault(claim.member(), 0L).intValue();
+            return (restarted > claim.incarnation()) ? claim.with(Claim.State.RUNNING, restarted, claim.error())
+                    : claim;
         }
 
     }

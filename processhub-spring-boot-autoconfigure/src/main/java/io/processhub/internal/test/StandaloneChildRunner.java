@@ -501,7 +501,7 @@ public final class StandaloneChildRunner {
 
     public Role role() {
         Run latest = this.run;
-        return (latest != null) ? latest.incarnation.context().role() : Role.ACTIVE;
+        return (latest != null) ? latest.incarnation.context().claim().role() : Role.ACTIVE;
     }
 
     /** Expire the child's lease without interrupting the child. */

@@ -174,6 +174,7 @@ class FailedChildRelocatorTest {
         one.completeMapCalls();
         long standby = Objects.requireNonNull(one.inMap(spec).claimOf(A.id())).epoch();
         one.receive(new CoordinatorInput.ChildUp(spec.key(), standby, 1));
+        one.receive(new CoordinatorInput.Received(new Message.MoveChild(spec.key(), standby, A.id(), B.id())));
         one.receiveRecord(new ChildRecord(spec, standby + 2, 2,
                 List.of(new Claim(A.id(), standby + 1, Role.ACTIVE, Claim.State.RUNNING, 1, null),
                         new Claim(B.id(), standby + 2, Role.PASSIVE, Claim.State.RUNNING, 1, null)),

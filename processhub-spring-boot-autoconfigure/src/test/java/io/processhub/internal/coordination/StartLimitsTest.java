@@ -42,7 +42,8 @@ class StartLimitsTest {
     void meetIssuer() {
         this.one.nodes(A, B);
         this.one.receive(new Message.Hello(B, true, false, false, true,
-                new MemberProfile(Map.of(), null, true, Map.of("worker", Duration.ofSeconds(1)), null, true), false));
+                new MemberProfile(Map.of(), null, true, Map.of("worker", Duration.ofSeconds(1)), null, true, true),
+                false));
     }
 
     @Test
@@ -90,7 +91,8 @@ class StartLimitsTest {
     void aLeavingIssuerIsReplaced() {
         assign(CHILD, null);
         this.one.receive(new Message.Hello(B.withStatus(Member.Status.DRAINING), true, false, false, true,
-                new MemberProfile(Map.of(), null, true, Map.of("worker", Duration.ofSeconds(1)), null, true), false));
+                new MemberProfile(Map.of(), null, true, Map.of("worker", Duration.ofSeconds(1)), null, true, true),
+                false));
         pass(1);
         assertThat(this.one.take(Effect.StartChild.class).size()
                 + this.one.sent(A, Message.StartPermitRequest.class).size())
@@ -108,7 +110,7 @@ class StartLimitsTest {
         CoordinatorHarness.ownedBy(A, 10, A, B, C).forEach((spec) -> assign(spec, null));
         this.one.nodes(C, A, B);
         this.one.receive(new Message.Hello(C, true, false, false, true,
-                new MemberProfile(Map.of(), null, true, Map.of(), null, true), false));
+                new MemberProfile(Map.of(), null, true, Map.of(), null, true, true), false));
         assertThat(permit(2)).hasSize(1);
         assertThat(this.one.endStopped()).hasSize(1);
     }
@@ -160,7 +162,7 @@ class StartLimitsTest {
         permit(1);
         this.one.nodes(C, A, B);
         this.one.receive(new Message.Hello(C, true, false, false, true,
-                new MemberProfile(Map.of(), null, true, Map.of(), null, true), false));
+                new MemberProfile(Map.of(), null, true, Map.of(), null, true, true), false));
         assertThat(this.one.take(Effect.StopChild.class)).as("before the move has a permit").isEmpty();
         permit(1);
         assertThat(this.one.endStopped()).hasSize(1);

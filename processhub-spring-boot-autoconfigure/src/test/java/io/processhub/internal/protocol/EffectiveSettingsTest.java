@@ -42,7 +42,7 @@ class EffectiveSettingsTest {
         MembershipView directory = this.member.membership();
         directory.nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(eldest.node(), A.node())), Instant.EPOCH);
         directory.introduce(eldest, Instant.EPOCH);
-        directory.profile(eldest.id(), new MemberProfile(settings, null, true, null, null, true));
+        directory.profile(eldest.id(), new MemberProfile(settings, null, true, null, null, true, true));
         this.effectiveSettings.membersChanged();
         return this.member.outbox()
             .take((rows) -> List.of())
@@ -76,7 +76,7 @@ class EffectiveSettingsTest {
                 ChildSpec.of("@schedule/job", "job", null),
                 EntityRanges.spec("wallet", EntityRanges.allOf("wallet").getFirst()));
         meet(B, Map.of());
-        this.member.membership().profile(B.id(), new MemberProfile(Map.of(), null, true, null, null, false));
+        this.member.membership().profile(B.id(), new MemberProfile(Map.of(), null, true, null, null, false, true));
         this.effectiveSettings.membersChanged();
         assertThat(specs).map((spec) -> this.effectiveSettings.copies(spec, 2)).containsExactly(2, 2, 1);
         this.member.membership().leave(B.id(), Instant.EPOCH);
@@ -97,7 +97,7 @@ class EffectiveSettingsTest {
         this.effectiveSettings.pauseMoves(true);
         assertThat(logged()).singleElement().asString().contains("Moves are paused");
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), true, null, null, true)))
+            .mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), true, null, null, true, true)))
             .isTrue();
         assertThat(this.effectiveSettings.areMovesPaused()).isTrue();
         assertThat(logged()).isEmpty();
@@ -107,10 +107,10 @@ class EffectiveSettingsTest {
     @Test
     void endedPauseIsNotLogged() {
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), true, null, null, true))).isTrue();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), true, null, null, true, true))).isTrue();
         assertThat(logged()).isEmpty();
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), true, null, null, true))).isFalse();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), true, null, null, true, true))).isFalse();
         assertThat(this.effectiveSettings.areMovesPaused()).isFalse();
     }
 

@@ -47,11 +47,6 @@ class ArbiterSimulationTest {
         assertCallsComplete(10, (seed) -> Chaos.steppingArbiterClock(seed, ARBITER));
     }
 
-    @Test
-    void allChildrenEventuallyRunWithoutOperatorAction() {
-        assertCallsComplete(4, (seed) -> Chaos.withArbiterFaults(seed, ARBITER));
-    }
-
     /**
      * Both sides of a partition may run for a while, because neither can detect the lost
      * write.

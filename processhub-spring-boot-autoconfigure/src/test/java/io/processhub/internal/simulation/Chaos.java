@@ -146,15 +146,7 @@ final class Chaos {
     }
 
     /**
-     * Run with a database arbiter that is intermittently slow or unreachable for some or
-     * all members.
-     */
-    static int withArbiterFaults(long seed, PartitionToleranceStrategy tolerance) {
-        return play(seed, null, tolerance, (run) -> run.faults().injectArbiterFaults());
-    }
-
-    /**
-     * Like {@link #withArbiterFaults}, with database failovers that lose the latest
+     * Run with an unreliable database arbiter, and with failovers that lose its latest
      * write.
      */
     static int failingOver(long seed, PartitionToleranceStrategy tolerance) {

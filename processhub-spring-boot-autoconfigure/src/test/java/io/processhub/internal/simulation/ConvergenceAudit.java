@@ -1,16 +1,25 @@
 package io.processhub.internal.simulation;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.DistributionContext;
+import io.processhub.DistributionStrategy;
 import io.processhub.Member;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.MemberId;
+import io.processhub.internal.distribution.ReplicaNumbers;
 
 /**
  * Checks a cluster after it has settled: the running children, the registry map, the
@@ -67,10 +76,45 @@ final class ConvergenceAudit {
         if (!revived.isEmpty()) {
             throw new AssertionError("stopped children are running: " + revived + describe(revived));
         }
+        running.checkOwners(owners(map), this.setup.hasOneActive());
+    }
+
+    /** Return the owners according to the oldest member's settings. */
+    private Function<ChildKey, List<Member>> owners(SimMap map) {
         List<Member> members = this.simulation.alive().getFirst().members();
-        running.checkOwners(new ConsistentHashing(this.setup.ring(members.getFirst().id().value())), members,
-                (key) -> map.row(key).spec().replicas().orElse(this.setup.redundancy().copies(members.size())),
-                this.setup.hasOneActive());
+        DistributionStrategy strategy = this.setup.distribution(this.setup.ring(members.getFirst().id().value()));
+        ToIntFunction<ChildSpec> copies = (spec) -> spec.replicas()
+            .orElse(this.setup.redundancy().copies(members.size()));
+        return (key) -> {
+            ChildSpec spec = map.row(key).spec();
+            DistributionContext context = new Placements(members, copies.applyAsInt(spec), map, copies);
+            return strategy.owners(List.of(spec), context).get(key);
+        };
+    }
+
+    private record Placements(List<Member> members, int copies, SimMap map,
+            ToIntFunction<ChildSpec> numbers) implements ReplicaNumbers {
+
+        @Override
+        public List<MemberId> holders(ChildKey key) {
+            return this.map.row(key)
+                .claims()
+                .stream()
+                .sorted(Comparator.comparing(Claim::role))
+                .map(Claim::member)
+                .toList();
+        }
+
+        @Override
+        public Collection<ChildSpec> children() {
+            return this.map.rows().stream().filter((row) -> !row.isRemoved()).map(ChildRecord::spec).toList();
+        }
+
+        @Override
+        public double load(MemberId member) {
+            return 0;
+        }
+
     }
 
     /**

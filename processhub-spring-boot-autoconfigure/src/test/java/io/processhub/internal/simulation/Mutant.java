@@ -67,6 +67,15 @@ enum Mutant {
     /** A standby becomes active without a grant. */
     UNFENCED(RunKind.FIGHT_FOR_ROLES, "Roles", Change.NO, "isFenced"),
 
+    /** A standby of a limited type is promoted without a start permit. */
+    PROMOTED_WITHOUT_PERMIT(RunKind.PRESET, "StartLimits", Change.YES, "admitsPromotion"),
+
+    /** Each replica counts only its own failures in the active role. */
+    FAILURES_NOT_SHARED(RunKind.PRESET, "Roles", Change.NO, "shareFailures"),
+
+    /** The active role never moves to the first owner. */
+    ROLE_NEVER_RETURNS(RunKind.PRESET, "RoleMoves", Change.NO, "preferredStandby"),
+
     /** The arbiter replaces its record without checking the expected record number. */
     ARBITER_SKIPS_COMPARE(RunKind.WITH_ARBITER, "SimArbiter", Change.YES, "isCurrent"),
 
@@ -275,6 +284,9 @@ enum Mutant {
 
         /** Members compete for two children with an unreliable database arbiter. */
         WITH_ARBITER,
+
+        /** The preset runs with a subset of the features and faults. */
+        PRESET,
 
         /** Three of five members crash and restart. */
         CRASH_OF_THREE,

@@ -123,6 +123,7 @@ final class MutantLoader extends TransformingClassLoader {
                     loadClass(PROJECT_PACKAGE + "PartitionToleranceStrategy"))
                 .invoke(null, seed, loadClass(PROJECT_PACKAGE + "partition.Divergence").getConstructor().newInstance());
             case TRANSACTIONS -> method(TransactionRun.class, "play", long.class).invoke(null, seed);
+            case PRESET -> method(PresetRun.class, "play", long.class).invoke(null, seed);
             case CRASH_OF_THREE -> method(Churn.class, "crashOfThree", long.class).invoke(null, seed);
         }
     }

@@ -144,7 +144,7 @@ class PauseSimulationTest {
             case HOLDER_CRASHES -> simulation.crash(holder);
             case HOLDER_LEAVES -> holder.drain();
             case MEMBER_JOINS -> simulation.join();
-            case UPDATE -> simulation.client().change(cluster.b(), List.of(key));
+            case UPDATE -> simulation.client().change(cluster.b(), List.of(Simulation.spec(key)));
             case RESTART ->
                 holder.signal(new CoordinatorInput.Restart(key, holder.id(), holder.running().getOrDefault(key, 0L)));
             case HOLDER_IS_CUT_OFF -> simulation.sides().split(List.of(holder), 300, 1000);
@@ -203,7 +203,7 @@ class PauseSimulationTest {
         awaitRunning(cluster, key, cluster.b());
         Scheduler scheduler = cluster.simulation().scheduler();
         scheduler.after(Duration.ofSeconds(pauseIsLater ? 0 : 2),
-                () -> cluster.simulation().client().change(cluster.c(), List.of(key)));
+                () -> cluster.simulation().client().change(cluster.c(), List.of(Simulation.spec(key))));
         cluster.advance(1000);
         setPaused(cluster, cluster.a(), key, true).orThrow();
         cluster.advance(3000);

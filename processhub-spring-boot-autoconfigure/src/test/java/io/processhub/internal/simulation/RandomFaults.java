@@ -29,6 +29,8 @@ final class RandomFaults {
 
     private int demotions;
 
+    private boolean slownessEnded;
+
     RandomFaults(Simulation simulation) {
         this.simulation = simulation;
         this.random = simulation.scheduler().random();
@@ -104,7 +106,16 @@ final class RandomFaults {
     void change(SimNode node) {
         List<ChildKey> keys = some();
         this.simulation.note("change at " + node.name() + " " + keys);
-        this.simulation.client().change(node, keys);
+        if (this.simulation.setup().maxReplicas() > 1) {
+            this.simulation.settling().onManualMove();
+        }
+        this.simulation.client().change(node, specs(keys));
+    }
+
+    void restartChildren(SimNode node) {
+        List<ChildKey> keys = some();
+        this.simulation.note("restart children at " + node.name() + " " + keys);
+        keys.forEach((key) -> this.simulation.client().restart(node, key));
     }
 
     /** Give some children another number of replicas, or that of the hub. */
@@ -291,6 +302,9 @@ final class RandomFaults {
     /** Make members slow or silent, commits slow, and members leave, at random times. */
     void injectSlowness() {
         this.simulation.scheduler().after(Duration.ofMillis(this.random.nextInt(5000)), () -> {
+            if (this.slownessEnded) {
+                return;
+            }
             SimNode node = any(this.simulation.alive());
             int kind = this.random.nextInt(6);
             this.simulation.note("slowness " + kind + " at " + node.name());
@@ -319,6 +333,10 @@ final class RandomFaults {
             }
             injectSlowness();
         });
+    }
+
+    void endSlowness() {
+        this.slownessEnded = true;
     }
 
     /** Fail over to a synchronous standby, often together with a partition. */

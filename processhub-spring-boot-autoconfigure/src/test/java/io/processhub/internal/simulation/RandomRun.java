@@ -33,6 +33,8 @@ final class RandomRun {
 
     private boolean pauses;
 
+    private boolean restarts;
+
     RandomRun(Simulation simulation) {
         this.simulation = simulation;
         this.random = simulation.scheduler().random();
@@ -78,6 +80,11 @@ final class RandomRun {
         this.pauses = true;
     }
 
+    /** Add requested restarts of children. */
+    void withRestarts() {
+        this.restarts = true;
+    }
+
     void play() {
         boolean ownNumbers = this.simulation.setup().maxReplicas() > 1;
         this.simulation.formCluster(ownNumbers ? 3 + this.random.nextInt(3) : 1 + this.random.nextInt(5));
@@ -104,7 +111,11 @@ final class RandomRun {
             if (this.pauses) {
                 this.faults.pauseOrResume(this.faults.any(this.simulation.alive()));
             }
+            if (this.restarts && this.random.nextInt(3) == 0) {
+                this.faults.restartChildren(this.faults.any(this.simulation.alive()));
+            }
         }
+        this.faults.endSlowness();
         if (this.operates) {
             this.simulation.alive().forEach((node) -> node.cordon(false));
             this.simulation.settling().settle(true, this::resumeMoves);
@@ -118,7 +129,8 @@ final class RandomRun {
         if (this.simulation.setup().maxReplicas() == 1) {
             return;
         }
-        if (this.random.nextInt(3) == 0) {
+        // An update of the arguments changes the numbers too.
+        if (!this.changes && this.random.nextInt(3) == 0) {
             this.faults.changeReplicas(this.faults.any(this.simulation.alive()));
         }
         if (this.random.nextInt(4) == 0) {

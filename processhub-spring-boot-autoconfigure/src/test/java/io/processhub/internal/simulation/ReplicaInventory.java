@@ -5,14 +5,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
-import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
@@ -79,13 +78,11 @@ final class ReplicaInventory {
 
     /**
      * Check that every child runs on its owners, with the expected number of active
-     * replicas.
+     * replicas. A single one must be on the first owner.
      */
-    void checkOwners(DistributionStrategy distribution, List<Member> members, ToIntFunction<ChildKey> copies,
-            boolean oneActive) {
+    void checkOwners(Function<ChildKey, List<Member>> distribution, boolean oneActive) {
         keys().forEach((key) -> {
-            List<Member> owners = distribution.owners(List.of(Simulation.spec(key)), members, copies.applyAsInt(key))
-                .get(key);
+            List<Member> owners = distribution.apply(key);
             Map<MemberId, Claim> claims = of(key);
             Set<MemberId> due = owners.stream().map(Member::id).collect(Collectors.toCollection(TreeSet::new));
             if (!due.equals(claims.keySet())) {
@@ -94,6 +91,9 @@ final class ReplicaInventory {
             int expected = oneActive ? 1 : claims.size();
             if (active(claims).size() != expected) {
                 throw new AssertionError(expected + " active replicas expected for " + key + ": " + claims.values());
+            }
+            if (claims.get(owners.getFirst().id()).role() != Role.ACTIVE) {
+                throw new AssertionError(key + " is not active on " + owners.getFirst().id() + ": " + claims.values());
             }
         });
     }

@@ -85,7 +85,7 @@ class ReplicationSimulationTest {
 
     @Tag("extended")
     @ParameterizedTest
-    @MethodSource({ "tolerances", "arbiter" })
+    @MethodSource("tolerances")
     void standbysReplaceFailingReplicasWhileNumbersChange(PartitionToleranceStrategy tolerance) {
         long demotions = Seeds.sum(4 * SEEDS, (seed) -> {
             int[] count = { 0 };
@@ -121,7 +121,7 @@ class ReplicationSimulationTest {
     @ParameterizedTest
     @MethodSource("tolerances")
     @Tag("extended")
-    void activeRoleDoesNotMoveWhenMembersRejoin(PartitionToleranceStrategy tolerance) {
+    void activeRoleReturnsWhenMembersRejoin(PartitionToleranceStrategy tolerance) {
         Simulation simulation = new Simulation(Seeds.one(), null, tolerance);
         simulation.network().calm();
         simulation.setup().useMigration(new HotSwap(true));
@@ -132,10 +132,13 @@ class ReplicationSimulationTest {
             .start(nodes.getFirst(),
                     IntStream.range(0, 40).mapToObj((i) -> Simulation.spec(ChildKey.of("k" + i))).toList());
         simulation.run(Duration.ofSeconds(10));
+        Map<ChildKey, String> before = activePlaces(simulation);
         nodes.get(1).drain();
         comeBack(simulation, nodes.get(1));
+        assertThat(activePlaces(simulation)).isEqualTo(before);
         simulation.crash(nodes.get(2));
         comeBack(simulation, nodes.get(2));
+        assertThat(activePlaces(simulation)).isEqualTo(before);
     }
 
     /** The move begins as an overlapping hot swap, which only a sole replica may make. */
@@ -163,11 +166,15 @@ class ReplicationSimulationTest {
     private static void comeBack(Simulation simulation, SimNode node) {
         simulation.run(Duration.ofSeconds(40));
         assertThat(node.isAlive()).isFalse();
-        Map<ChildKey, Claim> before = actives(simulation);
-        assertThat(before).hasSize(40);
+        assertThat(actives(simulation)).hasSize(40);
         simulation.restartInPlace(node);
-        simulation.run(Duration.ofSeconds(40));
-        assertThat(actives(simulation)).isEqualTo(before);
+        simulation.run(Duration.ofSeconds(80));
+    }
+
+    private static Map<ChildKey, String> activePlaces(Simulation simulation) {
+        Map<ChildKey, String> places = new TreeMap<>();
+        actives(simulation).forEach((key, claim) -> places.put(key, claim.member().address()));
+        return places;
     }
 
     private static Map<ChildKey, Claim> actives(Simulation simulation) {

@@ -154,12 +154,16 @@ final class Settling {
             regainQuorum();
         }
         whenWhole.run();
-        if (this.setup.areStartsFailing()) {
+        if (this.setup.areStartsFailing() || this.setup.restartPolicy().maxRestarts() < 10) {
             restartParked();
         }
         if (this.moved) {
             this.simulation.run(QUIET);
             this.simulation.join();
+            if (this.setup.hasStandbys()) {
+                // A role that has moved stays through a membership change.
+                this.simulation.alive().forEach((node) -> node.signal(new CoordinatorInput.Rebalance()));
+            }
         }
         awaitConvergence();
         audit();

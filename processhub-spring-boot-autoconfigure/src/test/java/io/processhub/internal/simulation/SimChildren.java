@@ -174,6 +174,9 @@ final class SimChildren {
                 this.simulation.stateCheck().continued(child, this.node);
             }
             this.node.signal(new CoordinatorInput.ChildUp(child.key(), child.startEpoch(), child.incarnation()));
+            if (child.isActive()) {
+                this.simulation.upstream().connect(this.node, child);
+            }
             work(child);
         }
     }
@@ -245,6 +248,9 @@ final class SimChildren {
         if (child != null && child.is(change.epoch(), change.incarnation())) {
             this.simulation.trace(change.key(), this.node.name(), "follows " + change.claim());
             boolean standsBy = !child.isActive() && child.isUp();
+            if (!child.isActive() && change.claim().role() == Role.ACTIVE) {
+                this.simulation.starts().add(this.scheduler.now());
+            }
             child.follow(change.claim());
             if (!EntityRanges.isRange(change.key())) {
                 this.limits.remove(change.key());
@@ -263,6 +269,7 @@ final class SimChildren {
             long newest = open(child);
             child.up((this.simulation.bug() == Bug.PROMOTED_FROM_MEMORY) ? child.count() : newest);
             this.simulation.stateCheck().promoted(child, this.node);
+            this.simulation.upstream().connect(this.node, child);
         }
     }
 

@@ -187,15 +187,15 @@ final class SimClient {
     }
 
     /** Update the children's arguments to an increasing number. */
-    void change(SimNode node, List<ChildKey> keys) {
-        Set<ChildKey> free = new TreeSet<>(keys);
+    void change(SimNode node, List<ChildSpec> specs) {
+        Map<ChildKey, ChildSpec> byKey = specs.stream().collect(Collectors.toMap(ChildSpec::key, (spec) -> spec));
+        Set<ChildKey> free = new TreeSet<>(byKey.keySet());
         this.changing.values().forEach(free::removeAll);
         if (!free.isEmpty()) {
             this.changing.put(++this.requests, free);
             Json args = new Json(String.valueOf(++this.lastChange));
             node.signal(new CoordinatorInput.Update(this.requests,
-                    free.stream().map((key) -> Simulation.spec(key).args(args)).toList(), List.of(),
-                    Duration.ofSeconds(10)));
+                    free.stream().map((key) -> byKey.get(key).args(args)).toList(), List.of(), Duration.ofSeconds(10)));
         }
     }
 
@@ -206,6 +206,15 @@ final class SimClient {
     void update(SimNode node, List<ChildSpec> specs) {
         node.signal(new CoordinatorInput.Update(++this.requests, specs, List.of(), Duration.ofSeconds(10)));
 
+    }
+
+    /** Restart all replicas of a child, as the hub's API does. */
+    void restart(SimNode node, ChildKey key) {
+        node.view()
+            .find(key)
+            .filter((row) -> !row.isPaused() && !row.claims().isEmpty())
+            .map(CoordinatorInput.Restart::all)
+            .ifPresent(node::signal);
     }
 
     private record Pause(long startId, boolean paused) {

@@ -349,7 +349,10 @@ final class SimMap {
             other.partitions.get(i).rows.forEach((key, row) -> partition.rows.merge(key, row,
                     (mine, theirs) -> theirs.isNewerThan(mine) ? united(theirs, mine) : united(mine, theirs)));
         }
-        rows().forEach((row) -> this.granted.put(row.key(), row.epoch()));
+        // A record that was adopted from the table skips epochs that no member has
+        // granted.
+        rows().forEach((row) -> this.granted.merge(row.key(), row.epoch(),
+                (row.claims().isEmpty() && this.simulation.childTable() != null) ? Math::min : (_, merged) -> merged));
     }
 
     private ChildRecord united(ChildRecord newer, ChildRecord older) {

@@ -16,6 +16,7 @@ import io.processhub.RestartPolicy;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.coordination.HubSettings;
 import io.processhub.coordination.LeaseSettings;
+import io.processhub.distribution.BoundedLoad;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.OwnerStrategies;
 import io.processhub.internal.protocol.SharedSettings;
@@ -41,6 +42,8 @@ final class SimSettings {
     private boolean slowWork;
 
     private boolean differing;
+
+    private boolean boundedLoad;
 
     private Map<String, Duration> startIntervals = Map.of();
 
@@ -105,6 +108,22 @@ final class SimSettings {
         this.differing = true;
     }
 
+    void useBoundedLoad() {
+        this.boundedLoad = true;
+    }
+
+    DistributionStrategy distribution(int ring) {
+        return this.boundedLoad ? new BoundedLoad(ring, BoundedLoad.DEFAULT_EPSILON) : new ConsistentHashing(ring);
+    }
+
+    void useRestartPolicy(RestartPolicy policy) {
+        this.restart = policy;
+    }
+
+    RestartPolicy restartPolicy() {
+        return this.restart;
+    }
+
     /** Return the number of virtual nodes that a member is configured with. */
     int ring(String name) {
         return (this.differing && name.hashCode() % 2 == 0) ? 16 : 32;
@@ -117,13 +136,12 @@ final class SimSettings {
     private SharedSettings shared(String name) {
         return (!this.differing || this.bug == Bug.SETTINGS_NOT_SHARED) ? SharedSettings.NONE
                 : new SharedSettings(Map.of("ring", String.valueOf(ring(name))),
-                        (theirs) -> new OwnerStrategies(
-                                new ConsistentHashing(Integer.parseInt(theirs.getOrDefault("ring", ""))),
+                        (theirs) -> new OwnerStrategies(distribution(Integer.parseInt(theirs.getOrDefault("ring", ""))),
                                 this.redundancy));
     }
 
     HubSettings settings(String name) {
-        return new HubSettings("sim", withFaults(DistributionStrategy.class, new ConsistentHashing(ring(name))),
+        return new HubSettings("sim", withFaults(DistributionStrategy.class, distribution(ring(name))),
                 withFaults(RedundancyStrategy.class, this.redundancy),
                 withFaults(MigrationStrategy.class, this.migration),
                 withFaults(SynchronizationStrategy.class, this.synchronization),
@@ -281,6 +299,10 @@ final class SimSettings {
 
     int maxReplicas() {
         return this.maxReplicas;
+    }
+
+    boolean hasStandbys() {
+        return hasOneActive() && Math.max(this.maxReplicas, this.redundancy.copies(2)) > 1;
     }
 
     boolean hasOneActive() {

@@ -76,9 +76,12 @@ final class Simulation {
 
     private final Settling settling;
 
+    private final SimUpstream upstream;
+
     Simulation(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
         this.scheduler = new Scheduler(seed);
         this.bug = bug;
+        this.upstream = new SimUpstream(this.scheduler);
         this.setup = new SimSettings(this.scheduler, bug, tolerance);
         this.client = new SimClient(this.setup.isQuorate());
         this.arbiter = new SimArbiter(this.scheduler,
@@ -155,6 +158,10 @@ final class Simulation {
         return this.scheduler;
     }
 
+    SimUpstream upstream() {
+        return this.upstream;
+    }
+
     SimArbiter arbiter() {
         return this.arbiter;
     }
@@ -171,7 +178,7 @@ final class Simulation {
         return this.entityAudit;
     }
 
-    /** Return the times at which members have started children. */
+    /** Return the times at which members have started children or promoted standbys. */
     List<Instant> starts() {
         return this.starts;
     }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -76,11 +77,14 @@ class StandbyScenarioTest {
     }
 
     @Test
-    void standbyReplacesAParkedReplica() {
+    void standbyDoesNotReplaceAParkedReplica() {
         start((spec) -> spec.replicas(3)
             .restart(new RestartPolicy(RestartPolicy.Mode.PERMANENT, 0, SETTLE, RestartPolicy.Backoff.DEFAULT)));
+        Set<ChildKey> accepted = activeOn(this.nodes.getLast()).keySet();
+
         refuse(this.nodes.subList(0, 2), Duration.ZERO, SETTLE);
-        assertAllActiveOn(this.nodes.getLast());
+
+        assertThat(this.nodes).allSatisfy((node) -> assertThat(node.running()).containsOnlyKeys(accepted));
     }
 
     @Test

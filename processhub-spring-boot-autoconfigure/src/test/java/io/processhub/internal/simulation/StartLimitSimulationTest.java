@@ -1,7 +1,6 @@
 package io.processhub.internal.simulation;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -264,13 +263,7 @@ class StartLimitSimulationTest {
 
     /** Return the highest number of starts within one second. */
     private int peak() {
-        List<Instant> starts = this.simulation.starts();
-        return starts.stream()
-            .mapToInt((from) -> (int) starts.stream()
-                .filter((at) -> !at.isBefore(from) && at.isBefore(from.plusSeconds(1)))
-                .count())
-            .max()
-            .orElseThrow();
+        return SimUpstream.peakPerSecond(this.simulation.starts());
     }
 
 }

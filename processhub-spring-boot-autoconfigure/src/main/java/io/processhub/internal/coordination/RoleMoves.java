@@ -1,0 +1,86 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.Role;
+import io.processhub.internal.protocol.LocalMember;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves the active role of a local replica to a standby, while both keep their claims.
+ * The role leaves a replica that keeps failing, and otherwise follows the first of the
+ * child's owners.
+ * <p>
+ * A working replica gives up its role in a {@link Migration}, so the move has the pace
+ * and the protections of any other. It continues as a standby without a restart.
+ */
+record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migration migration,
+        MoveRequests moveRequests) {
+
+    /** How long a standby must have run without a failure before it receives the role. */
+    private static final Duration SETTLING_TIME = Duration.ofSeconds(10);
+
+    /**
+     * The replica on the first owner of a child that is active on this member.
+     *
+     * @param standby its claim, or {@code null} if that member has no healthy standby
+     * @param since when the claim was first seen unchanged
+     */
+    record Candidate(@Nullable Claim standby, Instant since) {
+
+    }
+
+    /**
+     * Take the next step for a child that stays on this member.
+     * @return whether its role is moving
+     */
+    boolean move(ChildRecord row, Claim held, LocalChild child, List<Member> owners) {
+        Claim replacement = child.isReplaceable() ? this.roles.healthyStandby(row) : null;
+        Claim heir = (replacement != null) ? replacement : preferredStandby(row, held, child, owners);
+        if (heir == null) {
+            return false;
+        }
+        if (child.isDemoted() || child.phase() == ChildPhase.STOPPED) {
+            if (this.promotions.passRole(row, child.current(), heir, this.roles.departedHolders(row))) {
+                this.moveRequests.unpin(row.key());
+                if (replacement != null) {
+                    this.roles.shareFailures(row, child);
+                    this.moveRequests.pinRole(row.key(), held.epoch(), heir.member());
+                }
+            }
+            return true;
+        }
+        if (child.phase().hasThread()) {
+            this.migration.enqueue(row, heir.member());
+        }
+        return child.phase().hasThread();
+    }
+
+    private @Nullable Claim preferredStandby(ChildRecord row, Claim held, LocalChild child, List<Member> owners) {
+        MemberId first = owners.getFirst().id();
+        if (held.role() != Role.ACTIVE || first.equals(this.member.self()) || !this.roles.strategies().movesRoles()
+                || !this.roles.strategies().hasOneActive(row.key())) {
+            child.setCandidate(null);
+            return null;
+        }
+        Claim claim = row.claimOf(first);
+        Claim standby = (claim != null && this.roles.isHealthyStandby(row, claim)) ? claim : null;
+        Candidate candidate = child.candidate();
+        if (candidate == null || !Objects.equals(candidate.standby(), standby)) {
+            candidate = new Candidate(standby, this.member.now());
+            child.setCandidate(candidate);
+            this.member.later(SETTLING_TIME, () -> this.member.work().soon(child.key()));
+        }
+        boolean due = this.member.hasElapsed(SETTLING_TIME, candidate.since()) && !this.moveRequests.isPinned(row.key())
+                && this.member.membership().findUp(this.member.self()) != null;
+        return (due || this.moveRequests.isMoving(row.key())) ? standby : null;
+    }
+
+}

@@ -1,0 +1,129 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.processhub.RestartPolicy;
+import io.processhub.internal.quorum.LoneVoterArbiter;
+import io.processhub.migration.ColdSwap;
+import io.processhub.migration.HotSwap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * One randomized run of the database preset: the arbiter and the table of children, with
+ * a subset of the features and faults.
+ */
+final class PresetRun {
+
+    private static final int STARTS_PER_SECOND = 5;
+
+    private static final RestartPolicy LIMITED = new RestartPolicy(RestartPolicy.Mode.PERMANENT, 5,
+            Duration.ofMinutes(5), RestartPolicy.Backoff.DEFAULT);
+
+    private final Simulation simulation;
+
+    private final Set<Choice> choices = EnumSet.noneOf(Choice.class);
+
+    /** A seed selects each with a probability of one half. Add new ones at the end. */
+    enum Choice {
+
+        BOUNDED_LOAD, HOT_SWAP, HANDOVER, REPLICAS, START_LIMIT, RESTART_LIMIT, DIFFERENT_SETTINGS, PAUSES, CHANGES,
+        STOPS, RESTARTS, OPERATORS, AWAITED_STARTS, FAILING_STARTS, SLOW_WORK, ARBITER_FAULTS, PARTIAL_PARTITIONS,
+        SLOW_MEMBERS, UPSTREAM_OUTAGE
+
+    }
+
+    private PresetRun(long seed) {
+        this.simulation = new Simulation(seed, null,
+                new LoneVoterArbiter(Duration.ofSeconds(30), Duration.ofSeconds(10)));
+        // The first value decides on the sizes.
+        SplittableRandom random = new SplittableRandom(seed).split();
+        Stream.of(Choice.values()).filter((_) -> random.nextBoolean()).forEach(this.choices::add);
+    }
+
+    /** Run a seed, and return the simulated time in seconds. */
+    static int play(long seed) {
+        return Simulation.withSizesOf(seed, () -> {
+            PresetRun run = new PresetRun(seed);
+            Instant begin = run.simulation.scheduler().now();
+            try {
+                run.play();
+            }
+            catch (AssertionError | RuntimeException ex) {
+                throw new AssertionError("seed " + seed + " " + run.choices + ": " + ex.getMessage() + "\n"
+                        + String.join("\n", run.simulation.trace()), ex);
+            }
+            return (int) Duration.between(begin, run.simulation.scheduler().now()).toSeconds();
+        });
+    }
+
+    private void play() {
+        SimSettings setup = this.simulation.setup();
+        RandomRun run = new RandomRun(this.simulation);
+        SimChildTable table = this.simulation.useChildTable();
+        Duration maxDeferTime = Duration.ofSeconds(30);
+        setup.useMigration(has(Choice.HOT_SWAP)
+                ? new HotSwap(Duration.ofSeconds(5), has(Choice.HANDOVER), Duration.ofSeconds(10), maxDeferTime, 5)
+                : new ColdSwap(5, has(Choice.HANDOVER), maxDeferTime));
+        for (Choice choice : this.choices) {
+            switch (choice) {
+                case BOUNDED_LOAD -> setup.useBoundedLoad();
+                case REPLICAS -> setup.allowReplicas(3);
+                case START_LIMIT -> setup.limitStarts(Duration.ofSeconds(1).dividedBy(STARTS_PER_SECOND));
+                case RESTART_LIMIT -> setup.useRestartPolicy(LIMITED);
+                case DIFFERENT_SETTINGS -> setup.useDifferentSettings();
+                case PAUSES -> run.withPauses();
+                case CHANGES -> run.withChanges();
+                case STOPS -> run.withStops();
+                case RESTARTS -> run.withRestarts();
+                case OPERATORS -> run.withOperators();
+                case AWAITED_STARTS -> this.simulation.client().awaitBuilt();
+                case FAILING_STARTS -> setup.failStarts();
+                case SLOW_WORK -> setup.slowDownWork();
+                case ARBITER_FAULTS -> run.faults().injectArbiterFaults();
+                case PARTIAL_PARTITIONS -> run.withPartialPartitions();
+                case SLOW_MEMBERS -> run.faults().injectSlowness();
+                case HOT_SWAP, HANDOVER, UPSTREAM_OUTAGE -> {
+                }
+            }
+        }
+        run.play();
+        table.audit();
+        if (has(Choice.UPSTREAM_OUTAGE)) {
+            checkLimitsDuringAnOutage();
+        }
+    }
+
+    /**
+     * The limits are exact only while no member is lost and no child moves, so they are
+     * checked in the cluster that the faults have left behind.
+     */
+    private void checkLimitsDuringAnOutage() {
+        SimUpstream upstream = this.simulation.upstream();
+        upstream.takeConnections();
+        this.simulation.starts().clear();
+        upstream.refuse(this.simulation.alive(), (_) -> true);
+        this.simulation.run(Duration.ofSeconds(30));
+        if (has(Choice.START_LIMIT)) {
+            // The permits of 100 ms, and one that the network delays.
+            assertThat(SimUpstream.peakPerSecond(this.simulation.starts())).as("starts and promotions per second")
+                .isLessThanOrEqualTo(STARTS_PER_SECOND + 2);
+        }
+        if (this.simulation.setup().restartPolicy().equals(LIMITED)) {
+            assertThat(upstream.takeConnections().stream().collect(Collectors.groupingBy(SimUpstream.Connection::key)))
+                .allSatisfy((key, restarts) -> assertThat(restarts).as("restarts of " + key)
+                    .hasSizeLessThanOrEqualTo(LIMITED.maxRestarts()));
+        }
+    }
+
+    private boolean has(Choice choice) {
+        return this.choices.contains(choice);
+    }
+
+}

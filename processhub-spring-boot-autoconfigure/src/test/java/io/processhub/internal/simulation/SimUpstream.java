@@ -1,0 +1,77 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+import io.processhub.ChildKey;
+import io.processhub.Role;
+import io.processhub.restart.ExitReason;
+
+/** The service to which every active replica connects, and which can refuse members. */
+final class SimUpstream {
+
+    private final Scheduler scheduler;
+
+    private final List<Connection> connections = new ArrayList<>();
+
+    private Predicate<SimNode> refused = (_) -> false;
+
+    SimUpstream(Scheduler scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    record Connection(ChildKey key, Instant at) {
+
+    }
+
+    /** Fail the active replicas on some members, now and whenever they connect. */
+    void refuse(List<SimNode> alive, Predicate<SimNode> members) {
+        this.refused = members;
+        for (SimNode node : alive) {
+            node.children().replicas().forEach((key, claim) -> {
+                if (claim.role() == Role.ACTIVE && members.test(node)) {
+                    node.children().fail(key);
+                }
+            });
+        }
+    }
+
+    void acceptAll() {
+        this.refused = (_) -> false;
+    }
+
+    /** Record that a replica has begun to work in the active role. */
+    void connect(SimNode node, SimChild child) {
+        this.connections.add(new Connection(child.key(), this.scheduler.now()));
+        if (this.refused.test(node)) {
+            this.scheduler.after(Duration.ofMillis(10), () -> {
+                if (!child.isStopping()) {
+                    node.children().exit(child, new ExitReason.Failed("refused"));
+                }
+            });
+        }
+    }
+
+    /** Return and forget the connections that have been recorded. */
+    List<Connection> takeConnections() {
+        List<Connection> taken = List.copyOf(this.connections);
+        this.connections.clear();
+        return taken;
+    }
+
+    /** Return the highest number of times that lie within one second. */
+    static int peakPerSecond(List<Instant> times) {
+        int peak = 0;
+        for (int first = 0, last = 0; last < times.size(); last++) {
+            while (!times.get(last).isBefore(times.get(first).plusSeconds(1))) {
+                first++;
+            }
+            peak = Math.max(peak, last - first + 1);
+        }
+        return peak;
+    }
+
+}
