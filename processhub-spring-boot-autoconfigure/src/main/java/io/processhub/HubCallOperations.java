@@ -322,8 +322,8 @@ public interface HubCallOperations {
      * caller's transaction, until it finds nothing more. Running work of a selected
      * entity is interrupted if it does not end within about a minute. If another child is
      * executing a selected message, the erasure cancels it and waits for it. No other
-     * selected message begins. A later call or message creates a new entity, so stop that
-     * traffic first.
+     * selected message begins. A later call or message creates a new entity, so stop all
+     * traffic first, except for reads.
      * <p>
      * A pending message from a sender that stays is given up, and its
      * {@link HubMessage#onFailure onFailure} message is sent. With a database, an erasure

@@ -12,11 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
+import io.processhub.ProcessHubException;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
@@ -39,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * The row of a passivated entity is deleted without activating it. An entity that is
  * active or has no row is deleted by a call, which also ends its instance, updates its
  * range's list and fences its entry in the state map.
+ * <p>
+ * A read creates an instance and an empty row again. After the first pass, these are
+ * still deleted, but do not count as found, or a reader would prevent the erasure's end.
  */
 final class EntityEraser {
 
@@ -54,6 +59,9 @@ final class EntityEraser {
 
     /** The entities that a call has deleted. Their empty rows are not counted again. */
     private final Set<ChildKey> called = new HashSet<>();
+
+    /** The deleted entities that did not count as found. */
+    final Set<ChildKey> withoutState = new HashSet<>();
 
     private long passivated;
 
@@ -155,10 +163,14 @@ final class EntityEraser {
             .toList();
     }
 
+    private List<? extends StateQueries> storesOf(String type) {
+        HubStores stores = this.maintenance.settings().store();
+        return isDefinedOnlyElsewhere(type) ? stores.all() : List.of(stores.forType(type));
+    }
+
     /** Erase the states in memory or in a custom store. */
     private void eraseWithoutRows(String type, Pass pass) {
-        HubStores stores = this.maintenance.settings().store();
-        for (StateQueries source : isDefinedOnlyElsewhere(type) ? stores.all() : List.of(stores.forType(type))) {
+        for (StateQueries source : storesOf(type)) {
             if (this.store == null || !(source instanceof DurableStateStore)) {
                 eraseFrom(source, type, pass);
             }
@@ -196,14 +208,26 @@ final class EntityEraser {
         }
         for (List<ChildKey> page : selected.gather(Gatherers.windowFixed(PAGE.get())).toList()) {
             this.host.requireChanges();
-            pass.add(page.size());
-            this.called.addAll(page);
+            List<ChildKey> found = (this.passes == 0) ? page : findWithState(page);
+            pass.add(found.size());
+            this.called.addAll(found);
+            page.stream().filter((key) -> !found.contains(key)).forEach(this.withoutState::add);
             this.example = " (last active entity: '" + page.getLast() + "')";
             long begin = Time.nanos();
             delete(page, pass);
             // Ending an instance takes about as many round trips as deleting its state.
             awaitEnd(page, Time.since(begin).multipliedBy(2).plusSeconds(this.passes + 1L));
         }
+    }
+
+    private List<ChildKey> findWithState(List<ChildKey> entities) {
+        return definedTypes().stream()
+            .flatMap((type) -> storesOf(type).stream())
+            .distinct()
+            .flatMap((source) -> limited(() -> source.peekAll(entities)).entrySet().stream())
+            .filter((stored) -> StateCopy.of(stored.getValue()).hasContent())
+            .map(Map.Entry::getKey)
+            .toList();
     }
 
     private void delete(List<ChildKey> entities, Pass pass) {
@@ -281,15 +305,25 @@ final class EntityEraser {
         }
         // This follows the read, because the member may have been frozen before it.
         this.host.requireChanges();
-        pass.add(selected.size());
+        Set<ChildKey> empty = selected.stream()
+            .filter((row) -> this.passes > 0 && row.empty() && EntityKeys.isEntity(row.key()))
+            .map(EntityRow::key)
+            .collect(Collectors.toSet());
+        pass.add(selected.size() - empty.size());
+        this.withoutState.addAll(empty);
         Set<ChildKey> active = this.host
             .findActive(selected.stream().map(EntityRow::key).filter(EntityKeys::isEntity).toList());
         List<EntityRow> idle = selected.stream().filter((row) -> !active.contains(row.key())).toList();
-        for (ChildKey key : limited(() -> rows.deleteEntities(idle))) {
+        List<ChildKey> deleted = limited(() -> rows.deleteEntities(idle));
+        for (ChildKey key : deleted) {
             if (EntityKeys.isEntity(key)) {
-                this.passivated += this.called.contains(key) ? 0 : 1;
+                this.passivated += (this.called.contains(key) || empty.contains(key)) ? 0 : 1;
                 this.host.deleted(key);
             }
+        }
+        // An open transaction may be storing a state in an empty row.
+        if (deleted.size() < idle.size() && pass.isClean()) {
+            pass.failed(new ProcessHubException("A transaction has locked or changed the row of a selected entity."));
         }
     }
 

@@ -114,6 +114,7 @@ public final class Erasure {
             if (searches == MAX_FINAL_SEARCHES) {
                 throw stalled(null);
             }
+            this.entities.withoutState.clear();
             awaitOpenCommits();
             complete = requests.whileHolding(this.selector, this::runFinalSearch);
         }
@@ -149,6 +150,8 @@ public final class Erasure {
             ErasureStore tables = this.store;
             boolean fenced = tables == null || this.host.statements().run(() -> {
                 tables.deleteHashes(new ErasureScope(this.selector).single(), this.hashesUpTo);
+                // The final search has just recorded the removals of these.
+                this.entities.withoutState.forEach((entity) -> tables.deleteHashes(entity, this.hashesUpTo));
                 return tables.enforcesCommitTimeout();
             });
             if (workers.missesMember() && !(fenced && this.host.requiresLease())) {
@@ -227,10 +230,13 @@ public final class Erasure {
                 this.messages.eraseMessages(workers, pass);
             }
             if (anyActive) {
-                pass.add(1);
                 this.entities.deleteByCalls(this.entities.listActive(), pass);
             }
             this.entities.eraseStored(pass);
+            // The work of an instance may have ended after the search above.
+            if (this.messages != null && pass.isClean() && (anyActive || !this.entities.withoutState.isEmpty())) {
+                this.messages.eraseMessages(workers, pass);
+            }
             // Pauses come last, so that a crash releases no selected message.
             if (this.messages != null && pass.isClean()) {
                 this.messages.erasePauses(pass);
@@ -272,8 +278,7 @@ public final class Erasure {
     private ProcessHubException stalled(@Nullable Throwable failure) {
         return incomplete(this.selector,
                 (failure != null) ? failure : new ProcessHubException("Either new calls or messages keep arriving"
-                        + this.entities.example
-                        + ", or a transaction has locked some rows. Stop that traffic first, including reads."));
+                        + this.entities.example + ", or a transaction has locked some rows. Stop that traffic first."));
     }
 
     static ProcessHubException incomplete(ErasureSelector selector, Throwable cause) {

@@ -99,8 +99,12 @@ public interface ErasureStore {
             @Nullable String compensation, String json, String method, int attempts) {
     }
 
-    /** An entity, and the epoch of its last activation. */
-    record EntityRow(ChildKey key, long epoch) {
+    /**
+     * An entity, and the epoch of its last activation.
+     *
+     * @param empty whether the row has neither a state nor an alarm
+     */
+    record EntityRow(ChildKey key, long epoch, boolean empty) {
     }
 
 }

@@ -63,7 +63,16 @@ public class Chats {
 
     /** Return the rows of the hub's tables that have the tenant's name or text. */
     static List<String> traces(JdbcTemplate jdbc) {
-        return Stream.of("ENTITY", "KEY", "MESSAGE", "CHILD", "STATE")
+        return traces(jdbc, "ENTITY");
+    }
+
+    /** Return the traces, except for the empty rows that readers insert. */
+    static List<String> storedData(JdbcTemplate jdbc) {
+        return traces(jdbc, "ENTITY where content is not null or alarm_at is not null or child_key like '@keys/%'");
+    }
+
+    private static List<String> traces(JdbcTemplate jdbc, String entities) {
+        return Stream.of(entities, "KEY", "MESSAGE", "CHILD", "STATE")
             .flatMap((table) -> jdbc.queryForList("select * from PROCESSHUB_" + table).stream())
             .map((row) -> row.values()
                 .stream()
@@ -85,6 +94,8 @@ public class Chats {
         /** Store a text, and set an alarm. */
         Text write(String text);
 
+        Text read();
+
         /** Delete this chat, which leaves the reply with its idempotency key. */
         String close(String text);
 
@@ -99,6 +110,8 @@ public class Chats {
     }
 
     public interface Draft {
+
+        Text read();
 
         void write(String text);
 
@@ -141,6 +154,11 @@ public class Chats {
             this.state.set(new Text(text, this.state.orElse(Text.NONE).writes() + 1));
             this.child.setAlarm(Instant.parse("2200-01-01T00:00:00Z"));
             return this.state.get();
+        }
+
+        @Override
+        public Text read() {
+            return this.state.orElse(Text.NONE);
         }
 
         @Override
@@ -187,6 +205,11 @@ public class Chats {
 
         DraftEntity(State<Text> state) {
             this.state = state;
+        }
+
+        @Override
+        public Text read() {
+            return this.state.orElse(Text.NONE);
         }
 
         @Override

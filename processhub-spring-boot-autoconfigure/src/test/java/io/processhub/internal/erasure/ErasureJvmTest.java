@@ -4,10 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
 import io.processhub.ErasureResult;
 import io.processhub.ErasureSelector;
@@ -51,7 +50,7 @@ class ErasureJvmTest {
             ProcessHubTemplate hub = members.startAll(2, Chats.class).getFirst();
             try (TestJvm third = join(database)) {
                 fill(hub, ENTITIES);
-                try (Traffic _ = otherTenant(hub)) {
+                try (Traffic _ = otherTenant(hub); Traffic _ = readers(hub)) {
                     CompletableFuture<ErasureResult> repeated;
                     try (Traffic _ = erasedTenant(hub)) {
                         third.standardInput().append('e').flush();
@@ -64,7 +63,9 @@ class ErasureJvmTest {
                     assertThat(get(repeated).entities()).isPositive();
                     // That erasure may have ended before the tenant's last call.
                     get(eraseOnceAccepted(hub));
+                    assertThat(Chats.storedData(database.jdbc())).isEmpty();
                 }
+                get(eraseOnceAccepted(hub));
                 assertThat(Chats.traces(database.jdbc())).isEmpty();
             }
         }
@@ -136,6 +137,18 @@ class ErasureJvmTest {
                 (i) -> assertThat(chat(hub, "other/" + i % 50).write("kept").writes()).isEqualTo(i / 50 + 1));
     }
 
+    private static Traffic readers(ProcessHubTemplate hub) {
+        CallOptions options = CallOptions.defaults().withTimeout(TestApplications.LONG);
+        return new Traffic((i) -> {
+            try {
+                hub.entity(Chats.Chat.class, TENANT + i % 20, options).read();
+            }
+            catch (ChildCallException ex) {
+                // The entity's member may be killed during the call.
+            }
+        });
+    }
+
     private static Traffic erasedTenant(ProcessHubTemplate hub) {
         return new Traffic((i) -> {
             try {
@@ -145,29 +158,6 @@ class ErasureJvmTest {
                 // The erasure may end the instance during the call.
             }
         });
-    }
-
-    /** Repeats a call until it is closed, and then reports its failure. */
-    private static final class Traffic implements AutoCloseable {
-
-        private final AtomicBoolean closed = new AtomicBoolean();
-
-        private final CompletableFuture<Void> calls;
-
-        Traffic(Consumer<Integer> call) {
-            this.calls = CompletableFuture.runAsync(() -> {
-                for (int i = 0; !this.closed.get(); i++) {
-                    call.accept(i);
-                }
-            }, Thread::startVirtualThread);
-        }
-
-        @Override
-        public void close() {
-            this.closed.set(true);
-            get(this.calls);
-        }
-
     }
 
 }

@@ -228,6 +228,54 @@ class ErasureOutcomeClusterTest {
         assertThat(losses).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = { "entity", "prefix", "draft" })
+    void readBeforeEachFinalSearchLeavesNothing(String kind) {
+        String id = "read-" + kind;
+        chat(this.hub, id).write("text");
+        this.hub.entity(Chats.Draft.class, id).write("text");
+        Queue<StateLostEvent> losses = this.cluster.recordLosses();
+        Queue<Chats.Text> reads = new ConcurrentLinkedQueue<>();
+        try (FinalSearch _ = new FinalSearch((wait) -> {
+            reads.add(kind.equals("draft") ? this.hub.entity(Chats.Draft.class, id).read()
+                    : this.hub.entity(Chat.class, id).read());
+            Time.advance(wait);
+        })) {
+            assertThat(get(this.hub.erase(selector(kind, "chat", id))).entities())
+                .isEqualTo(kind.equals("entity") ? 1 : 2);
+        }
+        assertThat(reads).containsExactly(Chats.Text.NONE);
+        assertThat(rows()).doesNotContain("chat/" + id, TextDigest.hex("default", "@entity/chat/" + id));
+        assertThat(losses).isEmpty();
+    }
+
+    @Test
+    void continuousReadsDoNotFailAnErasure() {
+        chat(this.hub, "watched/0").write("watched-text");
+        // The skipped wait of the erasure counts toward the timeout.
+        CallOptions options = CallOptions.defaults().withTimeout(TestApplications.LONG);
+        try (Traffic _ = new Traffic((i) -> this.hub.entity(Chat.class, "watched/" + i % 5, options).read())) {
+            erase(ErasureSelector.ofPrefix("watched/"));
+        }
+        assertThat(this.hub.entity(Chat.class, "watched/0").read()).isEqualTo(Chats.Text.NONE);
+    }
+
+    @Test
+    void writeBeforeTheFinalSearchRequiresAnother() {
+        Queue<Duration> waits = new ConcurrentLinkedQueue<>();
+        try (FinalSearch _ = new FinalSearch((wait) -> {
+            if (waits.isEmpty()) {
+                chat(this.hub, "rewritten").write("text");
+            }
+            waits.add(wait);
+            Time.advance(wait);
+        })) {
+            get(this.hub.erase(ErasureSelector.ofPrefix("rewritten")));
+        }
+        assertThat(waits).hasSize(2);
+        assertThat(rows()).doesNotContain("rewritten", TextDigest.hex("default", "@entity/chat/rewritten"));
+    }
+
     @Test
     void memberThatHasMissedAnErasureReportsOnlyLaterLosses() {
         JdbcTransactionalStore store = (JdbcTransactionalStore) this.cluster.bean(LocalHub.class)

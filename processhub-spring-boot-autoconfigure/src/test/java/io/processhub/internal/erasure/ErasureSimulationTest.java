@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -39,6 +40,7 @@ import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.ErasureStore;
+import io.processhub.internal.store.ErasureStore.EntityRow;
 import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.MessageChange;
@@ -99,6 +101,40 @@ class ErasureSimulationTest {
             run.erase();
             assertThat(run.rows).as("the other group, seed %d", seed).hasSize(3);
         });
+    }
+
+    @Test
+    void erasureOfAnEntitySucceedsDespiteItsReaders() {
+        Seeds.run(12, (seed) -> {
+            Run run = new Run(seed);
+            run.reader = run.new Reader();
+            run.send(CHAT.value(), "other");
+            run.send("other");
+
+            run.eraseEntities(ERASED_CHAT);
+
+            assertThat(run.reader.hasState).as("the state, seed %d", seed).isFalse();
+            assertThat(run.rows.values()).as("seed %d", seed)
+                .map((row) -> row.message().sender())
+                .containsExactly("sender");
+        });
+    }
+
+    @Test
+    void messageOfACallThatEndsDuringTheFinalSearchIsErased() {
+        Run run = new Run(Seeds.one());
+        Run.Reader reader = run.new Reader();
+        run.reader = reader;
+        AtomicInteger searches = new AtomicInteger();
+        try (FinalSearch _ = new FinalSearch((_) -> {
+            reader.read();
+            reader.sendsWhenDone = searches.getAndIncrement() == 0;
+        })) {
+            run.eraseEntities(ERASED_CHAT);
+        }
+
+        assertThat(run.rows).isEmpty();
+        assertThat(searches).hasValue(2);
     }
 
     @ParameterizedTest
@@ -255,8 +291,10 @@ class ErasureSimulationTest {
                 this.workers.stream().filter((worker) -> !worker.evicted).map((worker) -> worker.member).toList();
             case "statements" -> new StatementLimit();
             case "entityTypes" -> Set.of();
-            case "listActive" -> List.of();
-            case "findActive" -> Set.of();
+            case "listActive" -> List.copyOf(active());
+            case "findActive" -> active();
+            case "delete" -> this.reader.deleteByCall();
+            case "deleted" -> true;
             case "texts" -> SharedTexts.local();
             case "node" -> "eraser";
             case "hasRejoined" -> this.rejoined;
@@ -272,10 +310,13 @@ class ErasureSimulationTest {
             case "findTypes" -> Set.of();
             case "withdraw" -> change((List<MessageRow>) args[0], this::withdraw);
             case "deleteMessages" -> change((List<MessageRow>) args[0], this::delete);
-            case "findEntity" -> this.entities.stream().map((key) -> new ErasureStore.EntityRow(key, 1)).toList();
+            case "findEntity" -> (this.reader != null) ? this.reader.findRow()
+                    : this.entities.stream().map((key) -> new EntityRow(key, 1, true)).toList();
+            case "deleteEntities" ->
+                (this.reader != null) ? this.reader.deleteRow((List<EntityRow>) args[0]) : List.of();
             case "enforcesCommitTimeout", "deleteHashes" -> true;
             case "commitTimeout" -> this.commitTimeout;
-            case "removeCompensations", "deleteEntities", "deleteKeys" -> List.of();
+            case "removeCompensations", "deleteKeys" -> List.of();
             default -> throw new AssertionError(method);
         });
 
@@ -285,6 +326,8 @@ class ErasureSimulationTest {
 
         /** Runs once, after the first statement of the first search. */
         private @Nullable Runnable duringSearch;
+
+        private @Nullable Reader reader;
 
         private int maxSteps = 7;
 
@@ -349,7 +392,14 @@ class ErasureSimulationTest {
             this.rows.put(id, new Row(message, RowKind.PENDING));
         }
 
+        private Set<ChildKey> active() {
+            return (this.reader != null && this.reader.active) ? Set.of(CHAT) : Set.of();
+        }
+
         private void advance() {
+            if (this.reader != null) {
+                this.reader.step();
+            }
             for (int i = this.random.nextInt(this.maxSteps + 1); i > 0 && !this.workers.isEmpty(); i--) {
                 Worker worker = this.workers.get(this.random.nextInt(this.workers.size()));
                 if (this.faults > 0 && this.random.nextInt(8) == 0) {
@@ -451,6 +501,68 @@ class ErasureSimulationTest {
             assertThat(this.workers).as("running a deleted message, seed %d", this.seed)
                 .noneMatch((worker) -> worker.held && worker.running && worker.read.message().id().equals(id));
             this.rows.remove(id);
+        }
+
+        /** The erased entity, which a client keeps reading. */
+        private final class Reader {
+
+            private boolean hasState = true;
+
+            private boolean hasRow = true;
+
+            private boolean active = Run.this.random.nextBoolean();
+
+            /** Whether a call is running that sends a message when it ends. */
+            private boolean sendsWhenDone = this.active && Run.this.random.nextBoolean();
+
+            private long epoch = 1;
+
+            /** Read the entity, or let it end if it is idle. */
+            void step() {
+                if (Run.this.random.nextInt(3) > 0) {
+                    read();
+                }
+                else if (!this.sendsWhenDone) {
+                    this.active = false;
+                    this.hasRow = this.hasState;
+                }
+            }
+
+            void read() {
+                this.epoch += this.active ? 0 : 1;
+                this.active = true;
+                this.hasRow = true;
+            }
+
+            CompletableFuture<?> deleteByCall() {
+                if (this.sendsWhenDone) {
+                    send(CHAT.value(), "other");
+                }
+                this.sendsWhenDone = false;
+                this.hasState = false;
+                this.active = false;
+                return CompletableFuture.allOf();
+            }
+
+            List<EntityRow> findRow() {
+                step();
+                return row();
+            }
+
+            private List<EntityRow> row() {
+                return this.hasRow ? List.of(new EntityRow(CHAT, this.epoch, !this.hasState)) : List.of();
+            }
+
+            List<ChildKey> deleteRow(List<EntityRow> found) {
+                step();
+                if (found.isEmpty() || !found.equals(row())) {
+                    return List.of();
+                }
+                this.hasRow = false;
+                this.hasState = false;
+                return List.of(CHAT);
+            }
+
         }
 
         private final class Worker {

@@ -183,8 +183,10 @@ final class JdbcErasureStore implements ErasureStore {
 
     private List<EntityRow> select(SqlSession session, String settings, Sql where) throws SQLException {
         String table = session.dialect().byPrimaryKey(this.entities.name());
-        return session.query(new Sql(settings + "select child_key, epoch from " + table).add(where),
-                (row) -> new EntityRow(ChildKey.of(row.getString(1)), row.getLong(2)));
+        return session.query(
+                new Sql(settings + "select child_key, epoch, content is null and alarm_at is null from " + table)
+                    .add(where),
+                (row) -> new EntityRow(ChildKey.of(row.getString(1)), row.getLong(2), row.getBoolean(3)));
     }
 
     @Override
