@@ -265,7 +265,8 @@ public interface HubChildOperations {
      * epoch and the state that it last saved. Resuming a child that is not paused
      * succeeds.
      * <p>
-     * A child whose {@linkplain ChildSpec#paused spec declares a pause} stays paused. A
+     * A child whose {@linkplain ChildSpec#paused spec declares a pause} stays paused, and
+     * is reported as {@link ChildError.Refused}, although its requested pause ends. A
      * paused child that was parked is restarted. Other members can still reject calls for
      * a few milliseconds.
      * @param ids the child IDs

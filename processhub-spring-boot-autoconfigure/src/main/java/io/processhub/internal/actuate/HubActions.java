@@ -104,30 +104,26 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         if (this.id != null) {
             result.errors().forEach(this::reject);
         }
-        // A selected child that has ended in the meantime needs no pause or resume.
+        // A selected child that has ended in the meantime needs no pause or resume, and
+        // the response omits one whose spec declares a pause.
         List<ChildError> errors = result.errors()
             .stream()
-            .filter((error) -> !(error instanceof ChildError.NotFound))
+            .filter((error) -> !(error instanceof ChildError.NotFound) && !isStillPaused(error))
             .toList();
         if (!errors.isEmpty()) {
             throw new RejectedRequestException(status(errors.getFirst()),
                     errors.size() + " of " + (errors.size() + result.updated().size()) + " children could not be "
                             + (paused ? "paused" : "resumed") + ". First error: " + errors.getFirst().message());
         }
-        if (result.updated().isEmpty()) {
+        if (result.updated().isEmpty() && result.errors().stream().noneMatch(HubActions::isStillPaused)) {
             throw RejectedRequestException
                 .notFound("no child has the " + ((this.tag != null) ? "tag '" + this.tag : "type '" + this.type) + "'");
         }
-        List<String> ids = result.ids().stream().filter((child) -> paused || !declaresPause(child)).toList();
-        if (ids.isEmpty() && this.id != null) {
-            throw RejectedRequestException.conflict("child '" + this.id
-                    + "': any requested pause has ended, but its spec still declares it as paused; change that in its source");
-        }
-        return Map.of("ids", ids);
+        return Map.of("ids", result.ids());
     }
 
-    private boolean declaresPause(String child) {
-        return this.hub.operations().find(child).map(ChildRecord::spec).filter(Pauses::isDeclared).isPresent();
+    private static boolean isStillPaused(ChildError error) {
+        return error instanceof ChildError.Refused refused && refused.reason().equals(Pauses.STILL_DECLARED);
     }
 
     private CompletableFuture<UpdateResult> requestPause(boolean paused) {

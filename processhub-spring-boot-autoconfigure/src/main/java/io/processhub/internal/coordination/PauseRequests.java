@@ -222,7 +222,8 @@ final class PauseRequests {
         else if (!change.pauses() || row.isPaused() && row.claims().isEmpty()) {
             if (!this.quorum.voting().isRequired()
                     || this.quorum.lease().isConfirmedSince(Objects.requireNonNull(change.writtenAt))) {
-                end(change, null);
+                end(change, (!change.pauses() && Pauses.isDeclared(row.spec()))
+                        ? new ChildError.Refused(change.key, Pauses.STILL_DECLARED) : null);
             }
             else {
                 this.unconfirmed.add(change.key);

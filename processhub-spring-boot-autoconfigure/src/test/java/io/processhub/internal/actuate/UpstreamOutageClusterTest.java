@@ -233,7 +233,10 @@ class UpstreamOutageClusterTest {
         try (WebMember member = start()) {
             member.hub().start(connection("a").paused(true)).join().orThrow();
             await().untilAsserted(() -> assertThat(child(member).path("why").asString()).contains("its source"));
-            assertThat(member.post(HUB + "/resume", "{\"id\":\"a\"}").detail()).contains("declares it as paused");
+            WebMember.Response resumed = member.post(HUB + "/resume", "{\"id\":\"a\"}");
+            assertThat(resumed.status()).isEqualTo(409);
+            assertThat(resumed.detail()).contains("declares it as paused");
+            assertThat(member.hub().resumeByType("connection").join().isOk()).isFalse();
             assertThat(member.post(HUB + "/restart", "{\"id\":\"a\"}").detail()).contains("its source");
             assertThat(member.post(HUB + "/resume", "{\"type\":\"connection\"}").text()).isEqualTo("{\"ids\":[]}");
         }

@@ -12,6 +12,7 @@ import io.processhub.MigrationStrategy;
 import io.processhub.UpdateResult;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Ending;
+import io.processhub.internal.protocol.Pauses;
 import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;
 import io.processhub.partition.Divergence;
@@ -126,7 +127,8 @@ class PauseSimulationTest {
             cluster.advance(8000);
             simulation.sides().heal();
             cluster.advance(20_000);
-            setPaused(cluster, cluster.b(), key, false).orThrow();
+            assertThat(setPaused(cluster, cluster.b(), key, false).errors())
+                .containsExactly(new ChildError.Refused(key, Pauses.STILL_DECLARED));
             cluster.advance(1000);
             assertPausedEverywhere(cluster, key);
             simulation.client().declarePaused(cluster.b(), key, false);

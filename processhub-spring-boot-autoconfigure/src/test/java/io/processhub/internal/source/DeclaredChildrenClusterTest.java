@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.processhub.ChildContext;
+import io.processhub.ChildError;
 import io.processhub.ChildProcess;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSource;
@@ -19,6 +20,8 @@ import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartOptions;
 import io.processhub.State;
+import io.processhub.UpdateResult;
+import io.processhub.internal.protocol.Pauses;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import org.jspecify.annotations.Nullable;
@@ -123,6 +126,13 @@ class DeclaredChildrenClusterTest {
     private void setPaused(String id, boolean bySource, boolean paused) {
         if (bySource) {
             declare(spec(id, "ada").paused(paused));
+        }
+        else if (!paused && Pauses.isDeclared(TABLE.get(id))) {
+            UpdateResult result = this.hub.resume(id).join();
+            assertThat(result.updated()).isEmpty();
+            assertThat(result.errors()).singleElement()
+                .isInstanceOfSatisfying(ChildError.Refused.class,
+                        (error) -> assertThat(error.reason()).contains("still paused", "source"));
         }
         else {
             (paused ? this.hub.pause(id) : this.hub.resume(id)).join().orThrow();
