@@ -23,7 +23,14 @@ import java.util.stream.Stream;
  *
  * <h2>Delayed removals</h2>
  * <p>
- * In two cases, children stop only once they are missing from three consecutive polls:
+ * With {@code processhub.sources.keep-removed}, missing children are paused at once,
+ * however many they are. The first poll after that time stops them, unless
+ * {@code processhub.sources.max-stopped-share} is 0. If any source returns such a child
+ * before, it continues with its state. A durable child's time survives restarts, and is
+ * stored in the metadata entry {@code processhub.missing-since}.
+ * <p>
+ * Without that property, there are two cases in which children stop only once they are
+ * missing from three consecutive polls:
  * <ul>
  * <li>The source had more than ten children, and more than {@code
  * processhub.sources.max-stopped-share} of them are missing.</li>

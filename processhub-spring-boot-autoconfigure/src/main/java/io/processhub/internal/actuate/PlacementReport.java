@@ -59,7 +59,7 @@ final class PlacementReport {
                     + ". It is removed when it ends. The member's log shows its stack trace.";
         }
         if (row.claims().isEmpty() && Pauses.isDeclared(row.spec())) {
-            return "The child is paused until its source or an update no longer declares that."
+            return "The child is paused until its source returns it without a pause, or an update ends the pause."
                     + (Pauses.isRequested(row) ? " It was also paused on request, so it must be resumed as well." : "");
         }
         if (row.isPaused()) {

@@ -324,7 +324,7 @@ public final class HubBeans {
 
     ChildSources sources() {
         return new ChildSources(get(StaticChildren.class).specs(), this::sourceBeans, get(SpringChildTypes.class),
-                this.properties.sources().toSettings(), get(EventRelay.class).and(get(Hooks.class)));
+                this.properties.sources().toSettings(clock()), get(EventRelay.class).and(get(Hooks.class)));
     }
 
     private Map<String, ChildSource> sourceBeans() {

@@ -62,7 +62,7 @@ record Difference(List<ChildSpec> missing, List<ChildSpec> changed, List<ChildKe
                 || !mandate.mayChange(row)) {
             return;
         }
-        if (owner != null && !owner.equals(name)) {
+        if (owner != null && !owner.equals(name) && !row.spec().metadata().containsKey(MissingChildren.SINCE)) {
             this.rejected.add(new ChildError.Refused(wanted.key(), "it already belongs to the source '" + owner + "'"));
         }
         else if (row.spec().type().equals(wanted.type())) {

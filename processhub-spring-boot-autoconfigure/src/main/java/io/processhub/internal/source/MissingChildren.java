@@ -1,15 +1,20 @@
 package io.processhub.internal.source;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.internal.protocol.ReservedMetadata;
 
 /**
  * Counts for how many consecutive polls each child has been missing from a source, and
- * decides which of them may be stopped.
+ * decides which of them may be stopped. Under {@code processhub.sources.keep-removed}, it
+ * decides by time instead, and has them paused meanwhile.
  */
 final class MissingChildren {
 
@@ -18,6 +23,9 @@ final class MissingChildren {
      * doubtful removal is applied.
      */
     static final int CONFIRMATIONS = 3;
+
+    /** The metadata key of the time at which a kept child was first missing. */
+    static final String SINCE = "processhub.missing-since";
 
     /**
      * A source with at most this many children may remove any share of them at once. With
@@ -35,6 +43,16 @@ final class MissingChildren {
     private final SourceSettings settings;
 
     private Map<ChildKey, Absence> absences = Map.of();
+
+    /**
+     * The times of the kept children whose specs have not been updated yet, for example
+     * because no member has their type any more.
+     */
+    private Map<ChildKey, Instant> unstored = Map.of();
+
+    /** The specs that pause children, and the children whose time has elapsed. */
+    record Kept(List<ChildSpec> paused, List<ChildKey> expired) {
+    }
 
     private record Absence(int polls, long sinceNanos) {
     }
@@ -69,6 +87,30 @@ final class MissingChildren {
     }
 
     /**
+     * Record the result of a poll whose missing children are kept for a while.
+     * @param missing their registered specs
+     * @param polledAt when the poll began, because a row may have returned since
+     */
+    Kept keep(List<ChildSpec> missing, Instant polledAt) {
+        Map<ChildKey, Instant> before = this.unstored;
+        this.unstored = new HashMap<>();
+        Kept kept = new Kept(new ArrayList<>(), new ArrayList<>());
+        for (ChildSpec spec : missing) {
+            String stored = spec.metadata().get(SINCE);
+            Instant since = (stored != null) ? Instant.parse(stored) : before.getOrDefault(spec.key(), polledAt);
+            if (this.settings.maxStoppedShare() > 0
+                    && Duration.between(since, polledAt).compareTo(this.settings.keepRemoved()) >= 0) {
+                kept.expired().add(spec.key());
+            }
+            else if (stored == null) {
+                this.unstored.put(spec.key(), since);
+                kept.paused().add(ReservedMetadata.removeFrom(spec).paused(true).metadata(SINCE, since.toString()));
+            }
+        }
+        return kept;
+    }
+
+    /**
      * Return the time until the next poll. It is shorter than the poll interval if a
      * child has been missing from enough polls and only {@link #MIN_ABSENCE} has yet to
      * elapse.
@@ -84,6 +126,7 @@ final class MissingChildren {
     /** Start counting again, because another member may poll in the meantime. */
     void reset() {
         this.absences = Map.of();
+        this.unstored = Map.of();
     }
 
     private long nanosUntilConfirmed(Absence absence, long nowNanos) {

@@ -314,12 +314,10 @@ final class SourceLoop {
         errors.addAll(difference.rejected());
         this.retyped.removeIf((key) -> this.hub.registry().find(key).isPresent());
         this.retyped.addAll(difference.retyped());
-        List<ChildKey> gone = stoppable(difference.removed(), before.size(), taken);
+        List<ChildKey> gone = this.settings.keepRemoved().isZero()
+                ? stoppable(difference.removed(), before.size(), taken) : keep(difference.removed(), taken, errors);
         int stopped = stop(gone, errors) + stop(difference.retyped(), errors);
-        int changed = inBatches(difference.changed(), this.operations::updateAll, (result) -> {
-            errors.addAll(result.errors());
-            return result.updated().size();
-        });
+        int changed = update(difference.changed(), errors);
         List<ChildSpec> missing = new ArrayList<>();
         for (ChildSpec spec : difference.missing()) {
             if (this.permission.starts() || awaitsNewType(spec.key())) {
@@ -403,6 +401,34 @@ final class SourceLoop {
             reportProblem(all, candidates.size() - stoppable.size(), reason + next, null);
         }
         return stoppable;
+    }
+
+    /** Pause the missing children, and return those that have been kept long enough. */
+    private List<ChildKey> keep(List<ChildKey> gone, Duration taken, List<ChildError> errors)
+            throws InterruptedException {
+        resolved();
+        // Another source may have adopted a child during the poll.
+        MissingChildren.Kept kept = this.missing.keep(gone.stream()
+            .flatMap((key) -> this.hub.registry().find(key).stream())
+            .map(ChildRecord::spec)
+            .filter((spec) -> this.name.equals(spec.metadata().get(ChildSource.METADATA)))
+            .toList(), this.settings.clock().instant().minus(taken));
+        int paused = update(kept.paused(), errors);
+        kept.paused().forEach((spec) -> this.changedAt.putLast(spec.key(), Time.nanos()));
+        if (paused > 0) {
+            log.info(
+                    "Source {} no longer returns {} children. They are paused, and keep their states for {} s"
+                            + " (processhub.sources.keep-removed).",
+                    this.name, paused, this.settings.keepRemoved().toSeconds());
+        }
+        return kept.expired();
+    }
+
+    private int update(List<ChildSpec> specs, List<ChildError> errors) throws InterruptedException {
+        return inBatches(specs, this.operations::updateAll, (result) -> {
+            errors.addAll(result.errors());
+            return result.updated().size();
+        });
     }
 
     private void resolved() {

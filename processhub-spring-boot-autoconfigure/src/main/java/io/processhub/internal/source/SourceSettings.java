@@ -1,6 +1,9 @@
 package io.processhub.internal.source;
 
 import java.time.Duration;
+import java.time.InstantSource;
+
+import io.processhub.internal.time.Time;
 
 /**
  * The settings for polling child sources.
@@ -11,11 +14,15 @@ import java.time.Duration;
  * without confirmation by further polls, from 0 to 1
  * @param stopUnlisted whether to stop a configured child when no member lists it any more
  * @param timeout the time after which a poll is abandoned
+ * @param keepRemoved how long a child that is no longer returned stays paused before it
+ * is stopped, or zero to stop it at once
+ * @param clock the application's clock, which measures that time
  */
-public record SourceSettings(Duration interval, double maxStoppedShare, boolean stopUnlisted, Duration timeout) {
+public record SourceSettings(Duration interval, double maxStoppedShare, boolean stopUnlisted, Duration timeout,
+        Duration keepRemoved, InstantSource clock) {
 
     public static final SourceSettings DEFAULT = new SourceSettings(Duration.ofSeconds(30), 0.5, false,
-            Duration.ofSeconds(30));
+            Duration.ofSeconds(30), Duration.ZERO, Time.WALL);
 
     public SourceSettings {
         if (!interval.isPositive() || interval.compareTo(Duration.ofDays(365)) > 0) {
@@ -24,16 +31,20 @@ public record SourceSettings(Duration interval, double maxStoppedShare, boolean 
         if (!timeout.isPositive() || timeout.compareTo(Duration.ofDays(365)) > 0) {
             throw new IllegalArgumentException("timeout: " + timeout + " (expected: more than 0, at most 365 days)");
         }
+        if (keepRemoved.isNegative()) {
+            throw new IllegalArgumentException("keep-removed: " + keepRemoved + " (expected: 0 or more)");
+        }
         if (!(maxStoppedShare >= 0 && maxStoppedShare <= 1)) {
             throw new IllegalArgumentException("max-stopped-share: " + maxStoppedShare + " (expected: 0 to 1)");
         }
     }
 
     /**
-     * Return settings that allow removals of any size, for a source that is never wrong.
+     * Return settings that apply removals of any size at once, for a source that is never
+     * wrong.
      */
     SourceSettings withoutRemovalLimit() {
-        return new SourceSettings(this.interval, 1, this.stopUnlisted, this.timeout);
+        return new SourceSettings(this.interval, 1, this.stopUnlisted, this.timeout, Duration.ZERO, this.clock);
     }
 
 }

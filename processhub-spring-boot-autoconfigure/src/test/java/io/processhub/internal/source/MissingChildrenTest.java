@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.time.Time;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +52,7 @@ class MissingChildrenTest {
     @Test
     void aShareOfZeroStopsNoChild() {
         MissingChildren never = new MissingChildren(
-                new SourceSettings(Duration.ofSeconds(30), 0, false, Duration.ofSeconds(30)));
+                new SourceSettings(Duration.ofSeconds(30), 0, false, Duration.ofSeconds(30), Duration.ZERO, Time.WALL));
         for (int i = 0; i < 4; i++) {
             assertThat(never.stoppable(keys(1), 1, false, i * SECOND * 30)).isEmpty();
         }

@@ -12,6 +12,7 @@ import io.processhub.Hub;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
@@ -127,7 +128,8 @@ class SourceLoopClusterTest {
         };
         return new SourceLoop(ChildSources.CONFIGURATION, source, permission, hub,
                 context.getBean(ProcessHubTemplate.class), context.getBean(ChildTypes.class),
-                new SourceSettings(Duration.ofDays(1), 1, false, Duration.ofDays(1)), (event) -> {
+                new SourceSettings(Duration.ofDays(1), 1, false, Duration.ofDays(1), Duration.ZERO, Time.WALL),
+                (event) -> {
                 });
     }
 

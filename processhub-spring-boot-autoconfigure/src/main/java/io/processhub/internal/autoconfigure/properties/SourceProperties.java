@@ -1,6 +1,7 @@
 package io.processhub.internal.autoconfigure.properties;
 
 import java.time.Duration;
+import java.time.InstantSource;
 
 import io.processhub.internal.source.SourceSettings;
 
@@ -18,13 +19,17 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * lists it. Otherwise, the child runs until it is stopped explicitly.
  * @param timeout Time after which a poll is interrupted and abandoned. Doubles after each
  * abandoned poll, up to 16 times this value, so that a slow source still completes.
+ * @param keepRemoved How long to keep the state of a child that its ChildSource no longer
+ * returns. The child is paused at once, and continues if it is returned within this time.
+ * If 0, it is stopped instead, which deletes its state.
  */
 public record SourceProperties(@DefaultValue("30s") Duration interval, @DefaultValue("0.5") double maxStoppedShare,
-        @DefaultValue("false") boolean stopUnlisted, @DefaultValue("30s") Duration timeout) {
+        @DefaultValue("false") boolean stopUnlisted, @DefaultValue("30s") Duration timeout,
+        @DefaultValue("0s") Duration keepRemoved) {
 
-    public SourceSettings toSettings() {
-        return PropertyValidation.under("processhub.sources",
-                () -> new SourceSettings(this.interval, this.maxStoppedShare, this.stopUnlisted, this.timeout));
+    public SourceSettings toSettings(InstantSource clock) {
+        return PropertyValidation.under("processhub.sources", () -> new SourceSettings(this.interval,
+                this.maxStoppedShare, this.stopUnlisted, this.timeout, this.keepRemoved, clock));
     }
 
 }
