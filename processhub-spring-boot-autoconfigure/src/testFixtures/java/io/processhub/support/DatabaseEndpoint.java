@@ -20,6 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ public final class DatabaseEndpoint implements AutoCloseable {
     private final String url;
 
     private final AtomicInteger connections = new AtomicInteger();
+
+    private final AtomicLong responseBytes = new AtomicLong();
 
     private volatile Host host;
 
@@ -157,6 +160,7 @@ public final class DatabaseEndpoint implements AutoCloseable {
                 this.resumed = new CompletableFuture<>();
             }
             this.resumed.join();
+            this.responseBytes.addAndGet((from instanceof LateStream) ? count : 0);
             to.getOutputStream().write(buffer, 0, count);
         }
         if (!target.vanished().get()) {
@@ -173,6 +177,11 @@ public final class DatabaseEndpoint implements AutoCloseable {
     /** Return how many connections have been opened. */
     public int connections() {
         return this.connections.get();
+    }
+
+    /** Return how many bytes the database has sent. */
+    public long responseBytes() {
+        return this.responseBytes.get();
     }
 
     /** Return the URL, which sets no timeout. */

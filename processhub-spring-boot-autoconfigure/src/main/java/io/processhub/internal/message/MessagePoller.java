@@ -30,6 +30,7 @@ import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.MessageStore.Due;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.util.function.SingletonSupplier;
@@ -42,6 +43,7 @@ import org.springframework.util.function.SingletonSupplier;
  * when it falls due, so that no backlog hides another type. The <em>sweep</em> cycles
  * through all due messages, and finds those that did not fit into the queue, committed
  * late or have changed their member. Messages under a limit are passed to its dispatcher.
+ * While all due messages are paused, the sweep only compares the checksums of its pages.
  */
 public final class MessagePoller implements DueWork.Source {
 
@@ -77,6 +79,12 @@ public final class MessagePoller implements DueWork.Source {
 
     /** A pass that followed a growing backlog would never end. */
     private long sweepEnd;
+
+    /** The current sweep, as long as it has found only paused messages. */
+    private @Nullable PausedBacklog pausedSoFar;
+
+    /** The last sweep, if it found only paused messages and nothing has changed since. */
+    private @Nullable PausedBacklog unchanged;
 
     /** The lanes without a limit whose messages were passed over because of a pause. */
     private final Set<Flow> paused = new HashSet<>();
@@ -134,7 +142,7 @@ public final class MessagePoller implements DueWork.Source {
             }
             this.backlog = measured;
             this.unpolled = Duration.ZERO;
-            this.stalls.measured(this.backlog.age());
+            this.stalls.measured(this.backlog.age(), this.unchanged);
             this.attempts.giveUpLost();
         }
     }
@@ -168,7 +176,7 @@ public final class MessagePoller implements DueWork.Source {
         this.limits.startDispatchers();
         resume(store, now);
         int finished = this.queue.takeFinishedCount();
-        if (!this.head.equals(Due.START)) {
+        if (!isUnchanged(store, now, finished) && !this.head.equals(Due.START)) {
             advanceSweep(store, now, finished);
         }
         Census.Pass all = this.head.equals(Due.START) ? new Census.Pass() : null;
@@ -219,6 +227,49 @@ public final class MessagePoller implements DueWork.Source {
         }
     }
 
+    private Object pauseRules() {
+        return List.of(this.inboxes.pauses().known(), this.limits.current());
+    }
+
+    /** Check one page in place of the sweep, unless many deliveries need a faster one. */
+    private boolean isUnchanged(MessageStore store, long now, int finished) {
+        PausedBacklog known = this.unchanged;
+        this.unchanged = null;
+        if (known == null || finished > PAGE.get() / 20 || !known.rules().equals(pauseRules())) {
+            return false;
+        }
+        checkSnapshots(store);
+        PausedBacklog.Page page = known.pages().get(Math.floorMod(this.polls, known.pages().size()));
+        if (store.checksumOfDue(now, page.after(), PAGE.get()) == page.checksum()) {
+            this.unchanged = known;
+            return true;
+        }
+        // The new sweep may take long to reach this page.
+        route(findDue(store, now, page.after()), now, (_, _) -> {
+        }).forEach(this.queue::addToBacklog);
+        return false;
+    }
+
+    /** Record a page of the sweep before the sweep's position advances. */
+    private void recordIfPaused(List<Due> page) {
+        MessagePauses pauses = this.inboxes.pauses();
+        if (this.sweep.equals(Due.START)) {
+            this.pausedSoFar = (pauses.known().isEmpty() || isFew(page)) ? null
+                    : new PausedBacklog(pauseRules(), new ArrayList<>());
+        }
+        if (this.pausedSoFar != null && page.stream().map(this::flowOf).allMatch(pauses.check())) {
+            this.pausedSoFar.add(this.sweep, page);
+            this.unchanged = (page.size() < PAGE.get()) ? this.pausedSoFar : null;
+        }
+        else {
+            this.pausedSoFar = null;
+        }
+    }
+
+    private Flow flowOf(Due message) {
+        return new Flow(this.inboxes.typeOf(message.receiver()), message.lane());
+    }
+
     /** Read one page, or enough to move twice as fast as the deliveries. */
     private void advanceSweep(MessageStore store, long now, int finished) {
         long wanted = 2L * finished;
@@ -227,6 +278,7 @@ public final class MessagePoller implements DueWork.Source {
             List<Due> due = findDue(store, this.sweepEnd, this.sweep);
             List<ChildKey> own = route(due, now, this.census::addToSweep);
             own.forEach(this.queue::addToBacklog);
+            recordIfPaused(due);
             this.head = (this.sweep.equals(Due.START) && isFew(due)) ? Due.START : this.head;
             this.sweep = (due.size() < PAGE.get()) ? Due.START : due.getLast();
 
@@ -256,7 +308,7 @@ public final class MessagePoller implements DueWork.Source {
 
         Supplier<Predicate<Flow>> held = SingletonSupplier.of(this.inboxes.pauses()::check)::obtain;
         for (Due message : page) {
-            Flow flow = new Flow(this.inboxes.typeOf(message.receiver()), message.lane());
+            Flow flow = flowOf(message);
             counter.accept(flow, new Census.Count(1, message.readyAt()));
             if (message.retryAt() > now) {
                 continue;

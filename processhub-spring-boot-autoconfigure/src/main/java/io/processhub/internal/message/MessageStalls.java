@@ -75,6 +75,11 @@ public final class MessageStalls {
 
     private volatile boolean backlogged;
 
+    private volatile @Nullable PausedBacklog paused;
+
+    /** The paused backlog that the last survey has covered, which needs no other. */
+    private @Nullable PausedBacklog surveyed;
+
     private volatile Map<Cause, Waiting> waiting = Map.of();
 
     /**
@@ -97,8 +102,12 @@ public final class MessageStalls {
         this.activity = activity;
     }
 
-    /** Record how long the oldest due message has waited. */
-    void measured(Duration age) {
+    /**
+     * Record how long the oldest due message has waited.
+     * @param allPaused the due messages, if all are known to be paused
+     */
+    void measured(Duration age, @Nullable PausedBacklog allPaused) {
+        this.paused = allPaused;
         this.backlogged = age.compareTo(GRACE) >= 0;
     }
 
@@ -118,7 +127,7 @@ public final class MessageStalls {
         if (ready && this.backlogged) {
             try {
                 reviewFollowed();
-                survey(categories);
+                surveyUnlessPaused(categories);
             }
             catch (RuntimeException ex) {
                 problem = FailureText.withRoot(ex);
@@ -128,6 +137,7 @@ public final class MessageStalls {
             this.followed.clear();
             this.waiting = Map.of();
             this.cursor = null;
+            this.surveyed = null;
         }
         updateStalls(categories, (problem != null) ? problem : this.failure.get());
     }
@@ -144,6 +154,16 @@ public final class MessageStalls {
             StoredMessage message = current.get(i);
             MessageWait latest = waits.get(i);
             this.followed.computeIfPresent(message.id(), (_, known) -> known.next(message, latest));
+        }
+    }
+
+    private void surveyUnlessPaused(Function<StoredMessage, Category> categories) {
+        PausedBacklog backlog = this.paused;
+        if (backlog == null || !backlog.equals(this.surveyed)) {
+            survey(categories);
+            Waiting counted = this.waiting.get(Cause.PAUSE);
+            this.surveyed = (backlog != null && counted != null
+                    && counted.count() == Math.min(backlog.messages(), PAGE)) ? backlog : null;
         }
     }
 

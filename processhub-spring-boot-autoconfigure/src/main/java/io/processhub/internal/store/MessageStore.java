@@ -120,6 +120,12 @@ public interface MessageStore {
     List<Due> findDue(long now, Due after, int limit);
 
     /**
+     * Return the sum of the times and sequence numbers in a page of {@link #findDue},
+     * without transferring its rows.
+     */
+    long checksumOfDue(long now, Due after, int limit);
+
+    /**
      * Return messages in the order of their times, beginning after the cursor of an
      * earlier page.
      */

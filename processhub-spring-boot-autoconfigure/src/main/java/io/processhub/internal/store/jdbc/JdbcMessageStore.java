@@ -310,17 +310,29 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public List<Due> findDue(long now, Due after, int limit) {
-        return this.executor.execute((session) -> {
-            long start = after.equals(Due.START)
-                    ? this.table.queries(session).startOf(session, this.table.queue(Status.PENDING), now)
-                    : after.readyAt();
-            return MessageTable.query(session,
-                    new Sql("select receiver, ready_at, seq, retry_at, poll_queue from " + this.table.name()
-                            + " where queue = ? and ready_at <= ?", this.table.queue(Status.PENDING), now)
-                        .add(this.table.pageAfter(session, start, after.sequence(), limit)),
-                    (row) -> new Due(ChildKey.of(row.getString(1)), row.getLong(2), row.getLong(3), row.getLong(4),
-                            Lane.parse(row.getString(5))));
-        });
+        return this.executor.execute((session) -> MessageTable.query(session,
+                new Sql("select receiver, ready_at, seq, retry_at, poll_queue")
+                    .add(fromDue(session, now, after, limit)),
+                (row) -> new Due(ChildKey.of(row.getString(1)), row.getLong(2), row.getLong(3), row.getLong(4),
+                        Lane.parse(row.getString(5)))));
+    }
+
+    @Override
+    public long checksumOfDue(long now, Due after, int limit) {
+        return this.executor.execute((session) -> MessageTable.query(session,
+                new Sql("select sum(ready_at + seq) from (select ready_at, seq")
+                    .add(fromDue(session, now, after, limit))
+                    .add(") due"),
+                (row) -> row.getLong(1)))
+            .getFirst();
+    }
+
+    private Sql fromDue(SqlSession session, long now, Due after, int limit) throws SQLException {
+        String queue = this.table.queue(Status.PENDING);
+        long start = after.equals(Due.START) ? this.table.queries(session).startOf(session, queue, now)
+                : after.readyAt();
+        return new Sql(" from " + this.table.name() + " where queue = ? and ready_at <= ?", queue, now)
+            .add(this.table.pageAfter(session, start, after.sequence(), limit));
     }
 
     @Override
