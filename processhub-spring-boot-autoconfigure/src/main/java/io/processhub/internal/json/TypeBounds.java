@@ -21,9 +21,6 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
  */
 final class TypeBounds extends TypeModifier {
 
-    /** Has no modifiers, so a bound that refers to its own class causes no recursion. */
-    private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
-
     @Override
     public JavaType modifyType(JavaType type, Type declared, TypeBindings context, TypeFactory factory) {
         boolean open = declared instanceof ParameterizedType generic && Stream.of(generic.getActualTypeArguments())
@@ -37,17 +34,21 @@ final class TypeBounds extends TypeModifier {
 
     /** Return a type with bounds in place of the arguments that are unknown. */
     static JavaType apply(JavaType type) {
+        // It has no modifiers, so a bound that refers to its own class causes no
+        // recursion.
+        // The cache of a shared factory would retain the application's classes.
+        TypeFactory types = TypeFactory.createDefaultInstance();
         TypeVariable<?>[] parameters = type.getRawClass().getTypeParameters();
         List<JavaType> declared = type.getBindings().getTypeParameters();
         JavaType[] arguments = declared.toArray(JavaType[]::new);
         for (int i = 0; i < Math.min(arguments.length, parameters.length); i++) {
             if (arguments[i].equals(TypeFactory.unknownType())) {
-                JavaType bound = TYPES.constructType(parameters[i].getBounds()[0]);
+                JavaType bound = types.constructType(parameters[i].getBounds()[0]);
                 arguments[i] = isReadable(bound) ? bound : arguments[i];
             }
         }
         return declared.equals(List.of(arguments)) ? type
-                : TYPES.constructParametricType(type.getRawClass(), arguments);
+                : types.constructParametricType(type.getRawClass(), arguments);
     }
 
     /** A string can be read as an {@code Object}, but not as a {@code Comparable}. */

@@ -89,7 +89,7 @@ public final class ValueJson {
      */
     private static final List<JacksonModule> KOTLIN = kotlin();
 
-    /** The codec without any of the application's Jackson modules. */
+    /** The codec for the hub's own types. It has none of the application's modules. */
     public static final ValueJson PLAIN = new ValueJson(List.of());
 
     private final JsonMapper mapper;
@@ -147,12 +147,12 @@ public final class ValueJson {
     }
 
     /**
-     * Return a codec for an application. All applications without modules share one
-     * instance, and therefore its cached type information.
+     * Return a new codec for an application. A shared one would retain the application's
+     * classes in its caches after a restart by DevTools.
      * @param modules the application's modules, which take precedence over all others
      */
     public static ValueJson of(Collection<JacksonModule> modules) {
-        return modules.isEmpty() ? PLAIN : new ValueJson(List.copyOf(modules));
+        return new ValueJson(List.copyOf(modules));
     }
 
     /**
