@@ -85,7 +85,8 @@ record ClusterSchema(DataSource database, DurableTables tables) {
                     : "The scripts for Flyway and Liquibase ignore processhub.durability.table-prefix. Copy " + script
                             + " into a migration of your own, and change its names or schema.";
             throw new HubStartException("The database lacks the tables " + missing + ", or its user may not read them.",
-                    action + " Alternatively, set processhub.durability.initialize-schema to always.");
+                    SchemaCheck.adviseOnSchema(this.database, missing.getFirst()) + action
+                            + " Alternatively, set processhub.durability.initialize-schema to always.");
         }
     }
 
@@ -109,7 +110,9 @@ record ClusterSchema(DataSource database, DurableTables tables) {
             if (isMissing(memberTable())) {
                 throw new HubStartException(
                         "Failed to create or read the table " + memberTable() + ": " + FailureText.withRoot(ex),
-                        "Connect to a writable database, and check the privileges of its user.", ex);
+                        SchemaCheck.adviseOnSchema(this.database, memberTable())
+                                + "Connect to a writable database, and check the privileges of its user.",
+                        ex);
             }
         }
     }

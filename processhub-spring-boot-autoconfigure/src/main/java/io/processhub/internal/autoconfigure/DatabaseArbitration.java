@@ -23,6 +23,7 @@ import org.slf4j.Logger;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.PermissionDeniedDataAccessException;
 import org.springframework.util.ClassUtils;
 
 /** Creates the arbiter that stores the voter set in the application's database. */
@@ -108,8 +109,10 @@ public final class DatabaseArbitration {
                 throw startFailure(String.valueOf(ex.getMessage()), "Point the DataSource at a supported database", ex);
             }
             catch (DataAccessException | IllegalStateException ex) {
-                log.warn("Failed to create or read the table for {}. No children run until it is writable: {}",
-                        STRATEGY, String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
+                String advice = (ex instanceof PermissionDeniedDataAccessException)
+                        ? SchemaCheck.adviseOnSchema(database, tables.arbiterTable()) : "";
+                log.warn("Failed to create or read the table for {}. {}No children run until it is writable: {}",
+                        STRATEGY, advice, String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
                 return false;
             }
         }

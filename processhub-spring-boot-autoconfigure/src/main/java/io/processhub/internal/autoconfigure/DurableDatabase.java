@@ -89,7 +89,9 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
             throw new HubStartException(
                     PREFIX + ".store is jdbc, but the DataSource's user is not allowed to read the tables "
                             + tables.prefix() + "CHILD and " + tables.prefix() + "STATE: " + ex.getMessage() + ".",
-                    "Grant this user select, insert, update and delete on both tables.", ex);
+                    SchemaCheck.adviseOnSchema(database, tables.prefix() + "CHILD")
+                            + "Grant this user select, insert, update and delete on both tables if they are your own.",
+                    ex);
         }
         return new DurableDatabase(database, connections, tables, limit,
                 TestRows.idForChildren(hubId, database, tables, beans));
@@ -117,7 +119,9 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
         catch (PermissionDeniedDataAccessException ex) {
             throw new HubStartException(
                     "The DataSource's user is not allowed to read the table " + table + ": " + ex.getMessage() + ".",
-                    "Grant this user select, insert, update and delete on the table.", ex);
+                    SchemaCheck.adviseOnSchema(this.source, table)
+                            + "Grant this user select, insert, update and delete on the table if it is your own.",
+                    ex);
         }
         catch (DataAccessResourceFailureException | IllegalStateException ex) {
             log.warn("The table {} could not be checked; calls to entities fail until the database is reachable: {}",

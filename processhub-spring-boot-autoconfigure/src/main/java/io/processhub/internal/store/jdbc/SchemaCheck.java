@@ -1,5 +1,6 @@
 package io.processhub.internal.store.jdbc;
 
+import java.time.Duration;
 import java.util.List;
 
 import javax.sql.DataSource;
@@ -10,6 +11,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.internal.store.jdbc.dialect.Dialects;
 import io.processhub.internal.store.jdbc.dialect.SqlFailure;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.NotStoredException;
 import org.slf4j.Logger;
 
@@ -39,6 +41,27 @@ public final class SchemaCheck {
         }
         catch (MetaDataAccessException ex) {
             throw new IllegalStateException(ex.getMessage(), ex);
+        }
+    }
+
+    /**
+     * Return advice on the schema in which an unusable table was found, to precede other
+     * advice. The search path can lead to the tables of another application.
+     * @return sentences that end with a space, or an empty text if the schema is
+     * configured or unknown
+     */
+    public static String adviseOnSchema(DataSource database, String table) {
+        try {
+            List<String> schemas = table.contains(".") ? List.of() : new SqlExecutor(database, Duration.ofSeconds(10))
+                .execute((session) -> session.query(session.dialect().schemaOf(table), (row) -> row.getString(1)));
+            return schemas.isEmpty() ? ""
+                    : "The name " + table + " resolves to the schema " + schemas.getFirst()
+                            + ". If that belongs to another application, select your own schema with"
+                            + " processhub.durability.table-prefix, as in myschema.PROCESSHUB_. ";
+        }
+        catch (RuntimeException ex) {
+            log.debug("Failed to find the schema of the table {}", table, ex);
+            return "";
         }
     }
 
