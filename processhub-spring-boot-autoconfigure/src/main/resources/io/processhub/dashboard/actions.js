@@ -92,9 +92,11 @@ export function restartParked(context, { type, tag }) {
     { type: type || undefined, tag: tag || undefined }, (result) => `Requested a restart of ${children(result.count)}.`);
 }
 
-export const stop = (context, id) => confirmed(context, "Stop", id,
+export const stop = (context, { id, source }) => confirmed(context, "Stop", id,
   isEntity(id) ? "The entity's active instance is stopped. The next call activates the entity again."
-    : "The child is removed from the hub and its stored state is deleted. This cannot be undone. To keep the state, pause the child instead.",
+    : "The child is removed from the hub and its stored state is deleted. This cannot be undone. "
+      + (source ? `The source ${source} will start it again, without its state, if it still returns the child. ` : "")
+      + "To keep the state, pause the child instead.",
   "stop", { id }, `Stopped ${id}.`, { class: "danger" });
 
 export function move(context, child, disabled) {

@@ -108,7 +108,7 @@ function livePage(context, { child, moves, state, progress }) {
     title(child.id, statePill(status), h("div", { class: "buttons" },
       entityHref(child.id) && h("a", { class: "button", href: entityHref(child.id) }, "Show entity"),
       pauseOrResume(context, child.id, status === "PAUSED"), restart(context, child.id, idle), move(context, child, idle),
-      status !== "PASSIVATED" && stop(context, child.id))),
+      status !== "PASSIVATED" && stop(context, child))),
     errorNotice("Last error", mainReplica(child)?.error),
     h("div", { key: "columns", class: "columns even" },
       h("div", { class: "stack" },

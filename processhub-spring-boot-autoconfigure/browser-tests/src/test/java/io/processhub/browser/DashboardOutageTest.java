@@ -5,12 +5,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.ChildRecord;
+import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
@@ -84,6 +86,37 @@ class DashboardOutageTest {
             assertThat(page.text("#members .badge")).isEqualTo("A");
             assertThat(page.problems()).isEmpty();
         }
+    }
+
+    @Test
+    void confirmationOfAStopNamesTheSourceThatStartsTheChildAgain() throws Exception {
+        try (Chromium browser = Chromium.start();
+                Shop shop = Shop.start(List.of(Tenants.class), Shop.WRITABLE, "processhub.children[0].id=listed",
+                        "processhub.children[0].type=price-feed")) {
+            await().until(() -> shop.hub().children().size() == 2);
+            BrowserPage page = browser.page();
+            page.open(shop.url(Shop.PAGE + "#/child?id=acme"));
+            page.awaitText(".title", "acme");
+            page.activate("Stop acme");
+            page.awaitText("dialog[open]", "stored state is deleted");
+            assertThat(page.text("dialog[open]")).contains("source tenants will start it again");
+            page.activate("cancel");
+
+            page.evaluate("location.hash = '#/child?id=listed'");
+            page.awaitText(".title", "listed");
+            page.activate("Stop listed");
+            page.awaitText("dialog[open]", "Stop listed");
+            assertThat(page.text("dialog[open]")).doesNotContain("source");
+        }
+    }
+
+    static class Tenants {
+
+        @Bean
+        ChildSource tenants() {
+            return () -> Stream.of(ChildSpec.of("acme", "price-feed", null));
+        }
+
     }
 
     @HubProcess("connection")

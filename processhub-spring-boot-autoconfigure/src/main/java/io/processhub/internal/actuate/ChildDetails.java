@@ -6,13 +6,17 @@ import java.util.Map;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.MemberId;
 import io.processhub.RestartPolicy;
 import io.processhub.internal.protocol.BlockedCode;
 import io.processhub.internal.protocol.ChildHistory;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.EntityKeys;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 
 /**
  * The endpoint's detailed description of one child.
@@ -28,11 +32,12 @@ import org.jspecify.annotations.Nullable;
  * @param why an explanation of the child's placement
  * @param blocked the child's calls and callbacks that have not returned in time
  * @param failures the latest failures on the current members, newest first
+ * @param source the name of the {@link ChildSource} bean that the child belongs to
  */
 public record ChildDetails(String id, String type, String state, @Nullable Object args, Collection<String> tags,
         Map<String, Object> metadata, @Nullable Restart restart, String shutdown, long epoch,
         List<ChildPage.Replica> replicas, List<String> owners, String why, List<BlockedCode> blocked,
-        List<ChildHistories.Failure> failures) {
+        List<ChildHistories.Failure> failures, @Nullable String source) implements OperationResponseBody {
 
     private static final int MAX_STACKS = 10;
 
@@ -54,7 +59,7 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
         ChildSpec spec = EntityKeys.spec(key);
         return new ChildDetails(key.value(), spec.type(), "PASSIVATED", null, List.of(), Map.of(),
                 restart(spec.restart()), spec.shutdown().toString(), 0, List.of(), List.of(),
-                "The entity is passivated. The next call, message or alarm activates it.", List.of(), List.of());
+                "The entity is passivated. The next call, message or alarm activates it.", List.of(), List.of(), null);
     }
 
     private static ChildDetails of(OperatedHub hub, ChildRecord row, SanitizedValues values) {
@@ -62,10 +67,12 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
         List<MemberId> owners = whereabouts.owners(row);
         ChildSpec spec = row.spec();
         ChildHistories histories = new ChildHistories(hub, List.of(row), ChildHistory.MAX_FAILURES);
+        String source = spec.metadata().get(ChildSource.METADATA);
         return new ChildDetails(row.key().value(), spec.type(), ChildPage.stateOf(row), values.args(spec.args()),
                 spec.tags(), values.metadata(spec.metadata()), restart(spec.restart()), spec.shutdown().toString(),
                 row.epoch(), histories.replicas(row), owners.stream().map(MemberId::value).toList(),
-                whereabouts.why(row, owners), blocked(hub, row.key()), histories.failures(row));
+                whereabouts.why(row, owners), blocked(hub, row.key()), histories.failures(row),
+                Ending.CONFIGURATION.equals(source) ? null : source);
     }
 
     private static List<BlockedCode> blocked(OperatedHub hub, ChildKey key) {
