@@ -19,6 +19,8 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityMessage;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+
 /**
  * A page of children, sorted by ID.
  *
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param next the value of {@code after} for the next page, or {@code null} on the last
  * page
  */
-public record ChildPage(List<Row> children, @Nullable String next) {
+public record ChildPage(List<Row> children, @Nullable String next) implements OperationResponseBody {
 
     /**
      * A summary of one child.

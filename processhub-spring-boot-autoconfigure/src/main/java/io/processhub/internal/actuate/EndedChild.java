@@ -8,6 +8,8 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubException;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+
 /**
  * The endpoint's description of how a child ended.
  *
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @see ChildEnding
  */
 public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @Nullable String error,
-        @Nullable String by, String at, @Nullable String member) {
+        @Nullable String by, String at, @Nullable String member) implements OperationResponseBody {
 
     private static EndedChild of(ChildEnding ending) {
         MemberId member = ending.member();

@@ -1,11 +1,13 @@
 package io.processhub.internal.actuate;
 
+import java.util.Map;
 import java.util.function.Supplier;
 
 import io.processhub.ProcessHubException;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.util.MimeType;
 
@@ -21,11 +23,15 @@ public final class EndpointResponses {
 
     /**
      * Return a response with the supplied body, or with a {@link Problem} if the supplier
-     * rejects the request.
+     * rejects the request. The body must be a map or an {@link OperationResponseBody},
+     * because Actuator writes any other with the application's JSON settings.
      */
     public static WebEndpointResponse<Object> of(int status, Supplier<Object> body) {
         try {
-            return new WebEndpointResponse<>(body.get(), status);
+            Object result = body.get();
+            return new WebEndpointResponse<>(
+                    (result instanceof Map<?, ?> map) ? OperationResponseBody.of(map) : (OperationResponseBody) result,
+                    status);
         }
         catch (RejectedRequestException ex) {
             return problem(ex.status(), ex, ex.ended());

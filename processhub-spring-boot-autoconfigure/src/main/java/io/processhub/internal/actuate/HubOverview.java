@@ -14,6 +14,8 @@ import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.protocol.BlockedCode;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+
 /**
  * The endpoint's summary of a hub.
  *
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record HubOverview(String id, boolean alive, String localMember, int members, int children,
         Map<String, Integer> states, Quorum quorum, Map<String, String> strategies, String expectedFailover,
-        List<BlockedCode> blocked) {
+        List<BlockedCode> blocked) implements OperationResponseBody {
 
     private static final int MAX_STACKS = 10;
 
@@ -50,11 +52,11 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
     }
 
     /** All hubs of this application. */
-    public record All(List<HubOverview> hubs) {
+    public record All(List<HubOverview> hubs) implements OperationResponseBody {
     }
 
     /** The members of a hub, oldest first. */
-    public record Members(List<MemberRow> members) {
+    public record Members(List<MemberRow> members) implements OperationResponseBody {
     }
 
     /**
@@ -62,7 +64,7 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
      *
      * @param distribution the name of the distribution strategy
      */
-    public record Ring(String distribution, List<Place> members) {
+    public record Ring(String distribution, List<Place> members) implements OperationResponseBody {
     }
 
     /**

@@ -8,6 +8,7 @@ import io.processhub.ProcessHubEvent.ChildMoved;
 import io.processhub.ProcessHubEvent.MoveReason;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.util.StringUtils;
 
 /**
@@ -17,7 +18,7 @@ import org.springframework.util.StringUtils;
  * @param rangeMove the last move of the requested entity's range, as its holder reports
  * it
  */
-public record MovePage(String migration, List<Move> moves, @Nullable Move rangeMove) {
+public record MovePage(String migration, List<Move> moves, @Nullable Move rangeMove) implements OperationResponseBody {
 
     /**
      * One move of a child.

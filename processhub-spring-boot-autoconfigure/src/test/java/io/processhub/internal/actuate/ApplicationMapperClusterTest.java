@@ -1,0 +1,50 @@
+package io.processhub.internal.actuate;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
+import io.processhub.support.WebMember;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.internal.actuate.ActuatorCluster.HUB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The application's Jackson settings must not change the endpoint's responses. */
+@Tag("actuator")
+@Tag("configuration")
+@Tag("variation")
+class ApplicationMapperClusterTest {
+
+    @Test
+    void everyResponseIgnoresTheSettingsOfTheApplication() {
+        try (TestApplications cluster = new TestApplications()) {
+            WebMember member = WebMember.start(cluster, "spring.datasource.url=" + H2Databases.url(),
+                    "processhub.durability.store=jdbc", "management.endpoint.processhub.access=unrestricted",
+                    "spring.jackson.property-naming-strategy=UPPER_SNAKE_CASE",
+                    "spring.jackson.default-property-inclusion=non_default",
+                    "spring.jackson.serialization.indent-output=true");
+            member.hub().startAll(WebMember.Idle.specs("child", 2)).join().orThrow();
+            Map<String, WebMember.Response> responses = new TreeMap<>();
+            responses.put("all", member.get("/processhub"));
+            responses.put("stop", member.post(HUB + "/stop", "{\"id\":\"child1\"}"));
+            Stream
+                .of("", "/members", "/children", "/child?id=child0", "/child?id=child1", "/ended?id=child1", "/moves",
+                        "/ring", "/plan?join=other:5701", "/schedules", "/state?id=child0", "/progress?id=child0",
+                        "/summary", "/messages", "/message-groups", "/message-pauses", "/unknown")
+                .forEach((path) -> responses.put(path, member.get(HUB + path)));
+            responses.put("pause-messages", member.post(HUB + "/pause-messages", "{\"group\":\"a\"}"));
+
+            assertThat(responses.keySet()).filteredOn((name) -> responses.get(name).status() != 200)
+                .containsExactly("/child?id=child1", "/unknown");
+            // The application's mapper would indent any response.
+            assertThat(responses.keySet()).filteredOn((name) -> responses.get(name).text().contains("\n")).isEmpty();
+            assertThat(responses.get("").body().path("localMember").asString()).isEqualTo(member.id());
+            assertThat(responses.get("/unknown").detail()).contains("unknown");
+        }
+    }
+
+}
