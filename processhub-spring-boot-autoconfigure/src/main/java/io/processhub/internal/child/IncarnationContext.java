@@ -47,10 +47,14 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     private volatile boolean hasHandover;
 
+    /** Whether the child has read its role outside a call, in which it may act on it. */
     private volatile boolean hasReadRole;
 
     /** Whether the role becomes passive when the main thread next reads it. */
     private volatile boolean demoting;
+
+    /** Whether the main thread has been back in its loop since the latest demotion. */
+    private volatile boolean looped;
 
     /**
      * The spec from the registry, replaced by the customized spec once the bean exists.
@@ -131,11 +135,26 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     @Override
     public Role role() {
-        this.hasReadRole = true;
-        if (this.demoting && Thread.currentThread() == this.executionState.thread()) {
+        if (!ChildIdentity.isInCall()) {
+            this.hasReadRole = true;
+        }
+        if (markLooped() && this.demoting) {
             demote(false);
         }
         return this.claim.role();
+    }
+
+    /** Return whether the current thread is the main thread. */
+    private boolean markLooped() {
+        boolean main = Thread.currentThread() == this.executionState.thread();
+        if (main) {
+            this.looped = true;
+        }
+        return main;
+    }
+
+    boolean hasLooped() {
+        return this.looped;
     }
 
     boolean hasReadRole() {
@@ -152,6 +171,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
      * @param onNextRead whether to wait until the main thread reads the role
      */
     void demote(boolean onNextRead) {
+        this.looped = false;
         this.demoting = onNextRead;
         if (!onNextRead) {
             this.claim = this.claim.with(Role.PASSIVE);
@@ -166,6 +186,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     @Override
     public boolean isActive() {
         this.onUse.run();
+        markLooped();
         return this.executionState.isActive();
     }
 
@@ -258,6 +279,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     @Override
     public void sleep(Duration duration) throws InterruptedException {
         this.onUse.run();
+        markLooped();
         this.executionState.sleep(duration);
     }
 
