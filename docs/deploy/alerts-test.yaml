@@ -476,27 +476,18 @@ tests:
     promql_expr_test:
       - expr: count_over_time(ALERTS[1h])
         eval_time: 15m
-  - name: a child fails once a minute, and those of another hub fail only in one burst
+  - name: a child keeps failing on two members in turn, and those of another hub fail only in one burst
     interval: 1m
     input_series:
-      - {series: 'processhub_child_restarts_total{namespace="live", job="feeds", hub="default", instance="a"}', values: '0+1x20 20+0x10'}
-      - {series: 'processhub_child_restarts_total{namespace="live", job="feeds", hub="games", instance="a"}', values: '0+0x4 500+0x25'}
+      - {series: 'processhub_children_failing{namespace="live", job="feeds", hub="default", instance="a"}', values: '1 1 0 0 1 1 0 0 1 1 0+0x10'}
+      - {series: 'processhub_children_failing{namespace="live", job="feeds", hub="default", instance="b"}', values: '0 0 1 1 0 0 1 1 0 0 0+0x10'}
+      - {series: 'processhub_children_failing{namespace="live", job="feeds", hub="games", instance="a"}', values: '0+0x4 500 500 0+0x15'}
     promql_expr_test:
+      - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
+        eval_time: 4m
       - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
         eval_time: 8m
-      - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
-        eval_time: 16m
         exp_samples:
           - {labels: '{alertname="ProcessHubChildrenFailing", namespace="live", hub="default"}', value: 1}
       - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
-        eval_time: 27m
-  - name: a child fails about every two minutes, because its connection attempts time out
-    interval: 1m
-    input_series:
-      - series: 'processhub_child_restarts_total{namespace="live", job="feeds", hub="default", instance="a"}'
-        values: '0 0 1 1 2 2 3 3 4 4 5 5 6 6 7 7 8 8 9 9 10'
-    promql_expr_test:
-      - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
-        eval_time: 16m
-        exp_samples:
-          - {labels: '{alertname="ProcessHubChildrenFailing", namespace="live", hub="default"}', value: 1}
+        eval_time: 15m

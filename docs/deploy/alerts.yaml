@@ -83,14 +83,13 @@ groups:
             docs/production/operations.md#a-stalled-child
       - alert: ProcessHubChildrenFailing
         # ProcessHubChildrenDown misses a child that runs for a while between its failures.
-        expr: sum by (namespace, job, hub, type) (increase(processhub_child_restarts_total[5m])) >= 2
-        for: 10m
+        expr: sum by (namespace, job, hub) (max_over_time(processhub_children_failing[1m])) > 0
+        for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Children of type {{ $labels.type }} in hub {{ $labels.hub }} have kept restarting for 10 minutes."
+          summary: "Children of hub {{ $labels.hub }} have kept failing for 5 minutes, or have a parked standby."
           description: >-
-            The log shows their errors. Raise the threshold if such restarts are normal, as with many connections that their
-            upstream closes periodically.
+            The dashboard's overview and the health detail "failing" list them. See docs/guides/supervision.md#conditions-of-a-child
       - alert: ProcessHubChildParked
         expr: sum by (namespace, job, hub, type) (processhub_children{state="failed"}) > 0
         labels: {severity: warning}

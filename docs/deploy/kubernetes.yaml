@@ -17,6 +17,7 @@ data:
       endpoint.processhub.access: unrestricted
       endpoint.health:
         show-details: always
+        group.readiness: {include: "readinessState,processHub", show-details: never}      # halts a broken release
         probes: {enabled: true, add-additional-paths: true}      # /livez and /readyz on port 8080
 ---
 apiVersion: v1

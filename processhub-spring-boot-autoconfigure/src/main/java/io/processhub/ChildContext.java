@@ -78,6 +78,25 @@ public interface ChildContext<A extends @Nullable Object> {
     Role role();
 
     /**
+     * Wait until this replica has the active role, or return at once if it has.
+     * @throws InterruptedException if the child has to stop; let it propagate, or return
+     * from {@link ChildProcess#run run}
+     */
+    default void awaitActiveRole() throws InterruptedException {
+        while (role() != Role.ACTIVE) {
+            sleep(Duration.ofMillis(100));
+        }
+    }
+
+    /**
+     * Report that this child has done useful work, or has found its upstream healthy. The
+     * call does not block. It has no effect in a standby, or if the child's type has no
+     * {@link HubProcess#heartbeatTimeout()}.
+     */
+    default void heartbeat() {
+    }
+
+    /**
      * Return the member on which this incarnation runs.
      * @return the ID of the local member
      */

@@ -156,6 +156,18 @@ public @interface HubProcess {
     String maxStartsPerSecond() default "";
 
     /**
+     * How long an active replica may go without a {@linkplain ChildContext#heartbeat()
+     * heartbeat}, for example {@code "30s"}. The time counts from its start, its
+     * promotion or its last heartbeat, without the time in which its member was frozen or
+     * its children were suspended. The hub then logs the child's stack trace and
+     * interrupts it, which counts as a failure.
+     * <p>
+     * Property placeholders are resolved. An entity type cannot have this timeout.
+     * @return the timeout, or an empty string if the child sends no heartbeats
+     */
+    String heartbeatTimeout() default "";
+
+    /**
      * Whether children of this type and their state are stored in the hub's durable
      * store. Has no effect unless {@code processhub.durability.store} is set.
      * <p>

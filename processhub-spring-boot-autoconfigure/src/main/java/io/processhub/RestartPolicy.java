@@ -16,9 +16,9 @@ import java.time.Duration;
  * <p>
  * For example, a child whose connection attempts each time out after 60 seconds keeps
  * backing off, whereas a feed that is disconnected every five minutes reconnects at once.
- * To back off from failures that take longer than two minutes, raise {@code within}.
- * Health can still list a recovering child, with an error that begins with
- * {@code Running again}.
+ * To back off from failures that take longer than two minutes, raise {@code within}. If
+ * the type has a {@linkplain HubProcess#heartbeatTimeout() heartbeat timeout}, a run was
+ * instead healthy if it sent a heartbeat and lasted a second.
  * <p>
  * <strong>Quarantine.</strong> A crashed member cannot report the cause, so the hub
  * counts for each child how many members were lost in a row while they ran it. Two losses

@@ -3,6 +3,7 @@ package io.processhub.actuate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.processhub.internal.actuate.HubHealthProperties;
 import io.processhub.internal.hub.HubParts;
@@ -14,10 +15,13 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 
 /**
@@ -35,13 +39,32 @@ public final class HubHealthAutoConfiguration {
     @ConditionalOnEnabledHealthIndicator("processhub")
     @ConditionalOnMissingBean(name = "processHubHealthContributor")
     CompositeHealthContributor processHubHealthContributor(ObjectProvider<HubParts> hubs,
-            HubHealthProperties properties, ObjectProvider<TlsStatus> tls, ObjectProvider<HubSchedules> schedules) {
+            HubHealthProperties properties, ObjectProvider<TlsStatus> tls, ObjectProvider<HubSchedules> schedules,
+            ObjectProvider<HealthEndpointGroups> groups) {
         Map<String, HubHealthIndicator> entries = new LinkedHashMap<>();
         hubs.orderedStream()
             .forEach((parts) -> entries.put(entry(parts.configSummary().hubId()),
                     new HubHealthIndicator(parts.hub(), parts.lifecycle(), parts.hub()::carrierBlockers,
-                            () -> details(parts, schedules), properties.failingShare(), tls.getIfAvailable())));
+                            () -> details(parts, schedules), properties.failingShare(),
+                            () -> isInReadinessGroup(groups, parts), tls.getIfAvailable())));
         return CompositeHealthContributor.fromMap(entries);
+    }
+
+    /** Begin the probation without waiting for the first readiness probe. */
+    @Bean
+    ApplicationListener<ApplicationReadyEvent> processHubProbationListener(
+            ObjectProvider<CompositeHealthContributor> contributors) {
+        return (_) -> contributors.stream().flatMap(CompositeHealthContributor::stream).forEach((entry) -> {
+            if (entry.contributor() instanceof HubHealthIndicator indicator) {
+                indicator.beginProbation();
+            }
+        });
+    }
+
+    private static boolean isInReadinessGroup(ObjectProvider<HealthEndpointGroups> groups, HubParts parts) {
+        return groups.stream()
+            .flatMap((all) -> Stream.ofNullable(all.get("readiness")))
+            .anyMatch((group) -> group.isMember("processHub/" + entry(parts.configSummary().hubId())));
     }
 
     /**

@@ -4,7 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.Hub;
@@ -26,20 +29,21 @@ import org.springframework.context.Lifecycle;
  * {@link HealthIndicator} for a hub on this member. The status is:
  * <ul>
  * <li>{@code UP} while this member may run children.</li>
- * <li>{@code OUT_OF_SERVICE} while this member has no quorum, too many of its children
- * are failing and have never worked on it, its TLS settings keep it out of the cluster,
- * or the hub is not running.</li>
+ * <li>{@code OUT_OF_SERVICE} while this member has no quorum, has not shown that it can
+ * do the work of the others, its TLS settings keep it out of the cluster, or the hub is
+ * not running.</li>
  * <li>{@code DOWN} if the hub has lost its cluster while the application is still
  * running. The application must then be restarted.</li>
  * </ul>
  * <p>
- * A failing child does not affect the status if it has been active on this member for 10
- * seconds, or has returned from {@code run}. Nor does a child whose type first fails
- * after the member's first ten minutes.
+ * A child type is <em>unproven</em> if it was working on another member when this one
+ * joined, and has not worked here. A child has worked once it has sent a heartbeat or, if
+ * its type sends none, has been active for 10 seconds. So has one that has completed.
  * <p>
- * The fraction of failing children refers to all children on the member, including active
- * entities and schedules. It leaves out standbys and replicas that have been active for
- * less than 10 seconds, unless those outnumber the failing children.
+ * In the readiness group, an unproven type takes the member out of service, unless the
+ * member receives none of its children. It requests none that is temporary, and none
+ * while moves are paused. Outside that group, the type does so only while
+ * {@code failing-share} of its active replicas on this member are parked or keep failing.
  * <p>
  * Under the {@code database} strategy, a member is also {@code OUT_OF_SERVICE} if it has
  * neither received the votes of all voters nor committed to the database for half of
@@ -68,6 +72,11 @@ public final class HubHealthIndicator implements HealthIndicator {
 
     private final double failingShare;
 
+    private final BooleanSupplier inReadinessGroup;
+
+    /** Outlasts a restart of the hub, which joins the cluster as a new member. */
+    private volatile boolean proven;
+
     private final @Nullable TlsStatus tls;
 
     /**
@@ -77,7 +86,7 @@ public final class HubHealthIndicator implements HealthIndicator {
      * application stops it
      */
     public HubHealthIndicator(Hub hub, Lifecycle lifecycle) {
-        this(hub, lifecycle, Map::of, Map::of, 0, null);
+        this(hub, lifecycle, Map::of, Map::of, 0, () -> false, null);
     }
 
     /**
@@ -88,12 +97,15 @@ public final class HubHealthIndicator implements HealthIndicator {
      * @param computing supplies the stack traces of children that compute without
      * yielding
      * @param moreDetails supplies details that do not affect the status
-     * @param failingShare the fraction of failing children at which this member is out of
-     * service, or 0 to disable the check
+     * @param failingShare the fraction of an unproven type's children that must fail, or
+     * 0 to ignore such types
+     * @param inReadinessGroup tests whether the readiness of this member includes the hub
      * @param tls the state of TLS between members, or {@code null} if it is unknown
      */
     HubHealthIndicator(Hub hub, Lifecycle lifecycle, Supplier<Map<ChildKey, String>> computing,
-            Supplier<Map<String, Object>> moreDetails, double failingShare, @Nullable TlsStatus tls) {
+            Supplier<Map<String, Object>> moreDetails, double failingShare, BooleanSupplier inReadinessGroup,
+            @Nullable TlsStatus tls) {
+        this.inReadinessGroup = inReadinessGroup;
         this.hub = hub;
         this.lifecycle = lifecycle;
         this.computing = computing;
@@ -202,6 +214,30 @@ public final class HubHealthIndicator implements HealthIndicator {
                 + " only if the missing voters are permanently down; it does not lower a static quorum-size.";
     }
 
+    /**
+     * Fetch children that show whether this member works, if its readiness needs that.
+     */
+    boolean beginProbation() {
+        boolean waits = this.failingShare > 0 && this.inReadinessGroup.getAsBoolean();
+        if (waits && !this.proven && this.hub instanceof LocalHub local) {
+            local.beginProbation();
+        }
+        return waits;
+    }
+
+    private Optional<String> unproven(LocalHub local, UnhealthyChildren unhealthy) {
+        boolean waits = beginProbation();
+        Set<String> types = local.unprovenTypes();
+        if (types == null) {
+            return Optional.of("this member is still finding out which children work on the others")
+                .filter((_) -> waits);
+        }
+        this.proven = types.isEmpty();
+        return types.stream()
+            .flatMap((type) -> Stream.ofNullable(unhealthy.objection(type, this.failingShare, waits)))
+            .reduce((one, other) -> one + "; " + other);
+    }
+
     private Health health(Quorum quorum) {
         UnhealthyChildren unhealthy = UnhealthyChildren.of(this.hub, this.computing.get());
         Health.Builder health = Health.up();
@@ -214,9 +250,8 @@ public final class HubHealthIndicator implements HealthIndicator {
                         "this member's children are suspended, because it has neither the votes of all members nor"
                                 + " a recent commit in the database. Check that it reaches the primary server, and that commits complete in time.");
         }
-        else if (this.hub instanceof LocalHub local) {
-            health = unhealthy.failing(this.failingShare, local)
-                .map((reason) -> Health.outOfService().withDetail(REASON, reason))
+        else if (this.hub instanceof LocalHub local && this.failingShare > 0 && !this.proven) {
+            health = unproven(local, unhealthy).map((reason) -> Health.outOfService().withDetail(REASON, reason))
                 .orElse(health);
         }
         if (quorum.required() == 0) {

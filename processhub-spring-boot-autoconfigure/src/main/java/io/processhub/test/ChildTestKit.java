@@ -21,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -97,6 +98,8 @@ public final class ChildTestKit implements AutoCloseable {
     private final ManualTime time = new ManualTime();
 
     private final List<Object> states = new CopyOnWriteArrayList<>();
+
+    private final AtomicInteger heartbeats = new AtomicInteger();
 
     private ChildSpec spec;
 
@@ -454,7 +457,8 @@ public final class ChildTestKit implements AutoCloseable {
         // No thread sleeps on the simulated clock, so there is none to wait for.
         this.time.end();
         return new StandaloneChildRunner.Bean(type, this::instantiate,
-                (context) -> new TimedContext(context, null, this::recordCheckpoint), resolveIdleTimeout(type));
+                (context) -> new TimedContext(context, null, this::recordCheckpoint, this.heartbeats),
+                resolveIdleTimeout(type));
     }
 
     private StandaloneChildRunner.Bean beanWithRun() {
@@ -484,7 +488,7 @@ public final class ChildTestKit implements AutoCloseable {
     private @Nullable Object run(ChildProcess<?> child, EarlyContext early, ChildContext<?> context) throws Exception {
         this.time.begin();
         TimedContext timed = new TimedContext((ChildContext<@Nullable Object>) context, this.time,
-                this::recordCheckpoint);
+                this::recordCheckpoint, this.heartbeats);
         early.begin(timed);
         ((ChildProcess<@Nullable Object>) child).run(timed);
         return null;
@@ -747,6 +751,27 @@ public final class ChildTestKit implements AutoCloseable {
      */
     public void changeRole(Role role) {
         await(running().changeRole(role));
+        this.time.recheck();
+    }
+
+    /**
+     * Return how often the child has called {@link ChildContext#heartbeat()}.
+     * @return the number of heartbeats
+     */
+    public int heartbeats() {
+        return this.heartbeats.get();
+    }
+
+    /**
+     * Interrupt the child as a hub does after its heartbeat timeout, and wait until it
+     * has ended. The kit never applies that timeout by itself.
+     * @return the reason why the child ended
+     * @throws IllegalStateException if the child has not been started
+     * @throws AssertionError if the child does not end in time
+     */
+    public ExitReason triggerHeartbeatTimeout() {
+        running().timeOut();
+        return awaitEnd();
     }
 
     /**

@@ -1,10 +1,12 @@
 package io.processhub.test;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * class is thread-safe.
  */
 final class ManualTime {
+
+    private static final Duration FOREVER = ChronoUnit.MILLENNIA.getDuration();
 
     private final Map<Thread, Duration> sleeping = new HashMap<>();
 
@@ -52,6 +56,18 @@ final class ManualTime {
         finally {
             this.sleeping.remove(sleeper);
         }
+    }
+
+    /** Sleep until a condition holds, which is checked after each {@link #recheck()}. */
+    synchronized void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            sleep(FOREVER);
+        }
+    }
+
+    synchronized void recheck() {
+        this.sleeping.values().removeIf((until) -> until.compareTo(FOREVER) >= 0);
+        notifyAll();
     }
 
     /**

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import io.processhub.ChildContext;
@@ -20,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param real the context to delegate to
  * @param time the simulated clock, or {@code null} to sleep in real time
  * @param onCheckpoint receives each accepted checkpoint or saved state
+ * @param heartbeats counts the heartbeats
  */
-record TimedContext(ChildContext<@Nullable Object> real, @Nullable ManualTime time,
-        Consumer<Object> onCheckpoint) implements ChildContext<@Nullable Object> {
+record TimedContext(ChildContext<@Nullable Object> real, @Nullable ManualTime time, Consumer<Object> onCheckpoint,
+        AtomicInteger heartbeats) implements ChildContext<@Nullable Object> {
 
     @Override
     public ChildKey key() {
@@ -121,6 +123,19 @@ record TimedContext(ChildContext<@Nullable Object> real, @Nullable ManualTime ti
     @Override
     public ChildWork currentWork() {
         return this.real.currentWork();
+    }
+
+    @Override
+    public void awaitActiveRole() throws InterruptedException {
+        if (this.time != null && isActive()) {
+            this.time.await(() -> role() == Role.ACTIVE);
+        }
+        this.real.awaitActiveRole();
+    }
+
+    @Override
+    public void heartbeat() {
+        this.heartbeats.incrementAndGet();
     }
 
 }

@@ -93,6 +93,7 @@ const replicas = (summary, child) => child.replicas?.length > 0 && table([
   ["Member", (replica) => memberLabel(summary, replica.member), "lead"],
   ["Role", (replica) => (replica.role === "ACTIVE" ? "Active" : "Standby")],
   ["State", (replica) => [statePill(replicaState(summary, replica)), timing(replica),
+    replica.lastHeartbeat && h("small", { class: "heartbeat" }, "Last heartbeat ", relativeTime(replica.lastHeartbeat)),
     replica !== mainReplica(child) && replica.error && h("code", { class: "error" }, replica.error)]],
   ["Epoch", (replica) => String(replica.epoch)],
   ["Restarts", (replica) => String(replica.restarts ?? 0)],

@@ -13,7 +13,7 @@ const filters = (context) => filterForm(context, (input, select) => [
   input("search", "ID", "Any part of the ID"),
   select("type", "Type", [ALL, ...context.summary.types.map((type) => [type, type])]),
   input("tag", "Tag", "Exact tag"),
-  select("state", "State", [ALL, ...Object.entries(STATES).map(([state, [label]]) => [state, label])]),
+  select("state", "State", [ALL, ...Object.entries(STATES).map(([state, [label]]) => [state, label]), ["FAILING", "Failing repeatedly"]]),
   select("member", "Member", [ALL, ...context.summary.members.map((member) => [member.id, member.name])]),
 ]);
 

@@ -10,6 +10,7 @@ import { STATES, card, childLink, children, color, count, duration, facts, headi
 const TROUBLES = [
   ["FAILED", "bad", "parked", "Parked children have failed too often or are quarantined."],
   ["STUCK", "bad", "stuck", "Stuck children were asked to stop, but are still running."],
+  ["FAILING", "bad", "failing repeatedly"],
   ["RESTARTING", "warn", "waiting to restart"],
   ["PENDING", "warn", "pending", "No member holds these children. A child's page explains why."],
 ];
@@ -28,7 +29,8 @@ const countMessages = (value, noun) => `${value >= MAX_COUNT ? "At least " : ""}
 
 /** Return what needs an operator's attention, most serious first. */
 function issues(context) {
-  const { quorum, members, states, examples, warnings, movesPaused, messages } = context.summary;
+  const { quorum, members, examples, warnings, movesPaused, messages } = context.summary;
+  const states = { ...context.summary.states, FAILING: context.summary.failing };
   return [
     !quorum.held && issue("bad", "quorum", "No quorum", line(`This member runs no children. ${quorum.visible < quorum.required
       ? `It sees ${quorum.visible} of the ${quorum.required} voters that a quorum requires.` : "Too few voters have confirmed its lease in time."}`)),

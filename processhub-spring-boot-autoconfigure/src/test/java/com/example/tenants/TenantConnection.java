@@ -6,6 +6,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
@@ -15,7 +16,7 @@ import io.processhub.State;
 
 import org.springframework.transaction.support.TransactionOperations;
 
-@HubProcess("tenant-connection")
+@HubProcess(value = "tenant-connection", heartbeatTimeout = "10s")
 class TenantConnection implements ChildProcess<TenantConnection.Args> {
 
     record Args(URI url, String password) {
@@ -29,10 +30,6 @@ class TenantConnection implements ChildProcess<TenantConnection.Args> {
         void handle(String tenant, long event);
 
     }
-
-    private final BlockingQueue<Long> events = new LinkedBlockingQueue<>(1000);
-
-    private final CompletableFuture<Exception> failure = new CompletableFuture<>();
 
     private final State<Cursor> cursor;
 
@@ -51,35 +48,36 @@ class TenantConnection implements ChildProcess<TenantConnection.Args> {
 
     @Override
     public void run(ChildContext<Args> child) throws Exception {
-        while (child.role() != Role.ACTIVE) {
-            Thread.sleep(100);
+        while (true) {
+            child.awaitActiveRole();
+            receive(child);
         }
+    }
+
+    private void receive(ChildContext<Args> child) throws Exception {
+        BlockingQueue<Long> events = new LinkedBlockingQueue<>(1000);
+        CompletableFuture<Exception> failure = new CompletableFuture<>();
+        Consumer<Long> enqueue = (event) -> {
+            if (!failure.isDone() && !events.offer(event)) {
+                failure.complete(new IOException("Events arrive faster than they are processed"));
+            }
+        };
         Args args = child.args();
         long after = cursor.orElse(new Cursor(0)).lastEvent();
-        try (var _ = client.connect(args.url(), args.password(), after, this::enqueue, failure::complete)) {
-            int silentSeconds = 0;
-            while (child.isActive()) {
+        try (var _ = client.connect(args.url(), args.password(), after, enqueue, failure::complete)) {
+            while (child.isActive() && child.role() == Role.ACTIVE) {
                 Long event = events.poll(1, TimeUnit.SECONDS);
                 if (event != null) {
                     transactions.executeWithoutResult((_) -> {
                         handler.handle(child.key().value(), event);
                         cursor.set(new Cursor(event));
                     });
-                    silentSeconds = 0;
+                    child.heartbeat();
                 }
                 else if (failure.isDone()) {
                     throw failure.join();
                 }
-                else if (++silentSeconds == 10) {
-                    throw new IOException("No event for 10 seconds");
-                }
             }
-        }
-    }
-
-    private void enqueue(long event) {
-        if (!failure.isDone() && !events.offer(event)) {
-            failure.complete(new IOException("Events arrive faster than they are processed"));
         }
     }
 

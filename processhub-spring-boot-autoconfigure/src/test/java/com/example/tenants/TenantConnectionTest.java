@@ -36,6 +36,7 @@ class TenantConnectionTest {
 
             await().untilAsserted(() -> assertThat(kit.savedState()).contains(new TenantConnection.Cursor(42)));
             assertThat(handled).containsExactly(42L);
+            await().until(() -> kit.heartbeats() == 1);
         }
     }
 

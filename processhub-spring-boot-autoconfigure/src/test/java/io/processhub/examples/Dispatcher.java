@@ -5,7 +5,6 @@ import java.time.Duration;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
-import io.processhub.Role;
 
 /** A replicated child that works only while it is the active replica. */
 @HubProcess("dispatcher")
@@ -13,9 +12,8 @@ abstract class Dispatcher implements ChildProcess<Void> {
 
     public void run(ChildContext<Void> child) throws Exception {
         while (child.isActive()) {
-            if (child.role() == Role.ACTIVE) {
-                deliver(child.epoch());
-            }
+            child.awaitActiveRole();
+            deliver(child.epoch());
             child.sleep(Duration.ofSeconds(1));
         }
     }

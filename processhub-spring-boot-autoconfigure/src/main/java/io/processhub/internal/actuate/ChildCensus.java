@@ -19,6 +19,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.hub.StatusOverlayRegistry;
+import io.processhub.internal.restart.FailureMark;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,8 @@ public final class ChildCensus {
     private final List<Dot> dots = new ArrayList<>();
 
     private int total;
+
+    private int failing;
 
     private boolean drawn = true;
 
@@ -106,9 +109,21 @@ public final class ChildCensus {
         this.states.merge(state, count, Integer::sum);
         addLimited(this.types, row.spec().type(), MAX_TYPES);
         if (NEED_ATTENTION.contains(state)) {
-            addLimited(this.examples.computeIfAbsent(state, (_) -> new TreeSet<>(Comparator.comparing(Example::id))),
-                    new Example(id, (main != null) ? main.error() : null), MAX_EXAMPLES);
+            addExample(state, new Example(id, (main != null) ? main.error() : null));
         }
+        FailureMark.failingReplica(row).ifPresent((claim) -> {
+            this.failing++;
+            addExample(Query.FAILING, new Example(id, claim.error()));
+        });
+    }
+
+    private void addExample(String state, Example example) {
+        addLimited(this.examples.computeIfAbsent(state, (_) -> new TreeSet<>(Comparator.comparing(Example::id))),
+                example, MAX_EXAMPLES);
+    }
+
+    int failing() {
+        return this.failing;
     }
 
     private String state(ChildRecord row, @Nullable Claim claim) {

@@ -59,13 +59,14 @@ public final class ChildHistories {
     List<ChildPage.Replica> replicas(ChildRecord row) {
         return row.claims().stream().map((claim) -> {
             ChildHistory history = of(row.key()).getOrDefault(claim.member(),
-                    new ChildHistory(row.key(), 0, 0, List.of()));
+                    new ChildHistory(row.key(), 0, 0, List.of(), 0));
             boolean runs = history.runningSince() != 0;
             boolean waits = !runs && claim.state() == Claim.State.RESTARTING;
             return new ChildPage.Replica(claim.member().value(), claim.role(), claim.state(), claim.epoch(),
                     claim.incarnation() - 1, claim.error(), runs ? Instant.ofEpochMilli(history.runningSince()) : null,
                     (waits && history.nextStart() > Time.now().toEpochMilli())
-                            ? Instant.ofEpochMilli(history.nextStart()) : null);
+                            ? Instant.ofEpochMilli(history.nextStart()) : null,
+                    (history.lastHeartbeat() != 0) ? Instant.ofEpochMilli(history.lastHeartbeat()) : null);
         }).toList();
     }
 

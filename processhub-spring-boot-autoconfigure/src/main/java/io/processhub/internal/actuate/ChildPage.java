@@ -17,6 +17,7 @@ import io.processhub.Role;
 import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.restart.FailureMark;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
@@ -51,7 +52,7 @@ public record ChildPage(List<Row> children, @Nullable String next) implements Op
      * @param restarts the number of restarts under the current epoch
      */
     public record Replica(String member, Role role, Claim.State state, long epoch, int restarts, @Nullable String error,
-            @Nullable Instant runningSince, @Nullable Instant nextStart) {
+            @Nullable Instant runningSince, @Nullable Instant nextStart, @Nullable Instant lastHeartbeat) {
     }
 
     /**
@@ -149,6 +150,9 @@ public record ChildPage(List<Row> children, @Nullable String next) implements Op
     private static boolean isIn(@Nullable String state, ChildRecord row) {
         if (state == null) {
             return true;
+        }
+        if (state.equals(Query.FAILING)) {
+            return FailureMark.failingReplica(row).isPresent();
         }
         if (row.isPaused() && !state.equals(Claim.State.STUCK.name())) {
             return state.equals(Query.PAUSED);

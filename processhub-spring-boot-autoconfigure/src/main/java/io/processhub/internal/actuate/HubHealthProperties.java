@@ -6,9 +6,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Configuration properties for the hub's health indicator.
  *
- * @param failingShare Fraction of this member's children that must be parked or failing
- * repeatedly for the member to be reported as out of service. Use 1 for all children, or
- * 0 to disable the check. Children that have already worked on this member do not count.
+ * @param failingShare Fraction of a type's children on this member that must be parked or
+ * keep failing for the member to be out of service, if the type was working on another
+ * member and has never worked here. In the readiness group, the member is out of service
+ * until such a type has worked. Use 0 to disable both checks.
  */
 @ConfigurationProperties("management.health.processhub")
 public record HubHealthProperties(@DefaultValue("1") double failingShare) {

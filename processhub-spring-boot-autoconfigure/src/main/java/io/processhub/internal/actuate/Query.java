@@ -43,6 +43,9 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
     /** The state filter that matches paused children. */
     static final String PAUSED = "PAUSED";
 
+    /** The state filter that matches children that keep failing, in any state. */
+    static final String FAILING = "FAILING";
+
     static final int MAX_LIMIT = 1000;
 
     private static final int DEFAULT_LIMIT = 100;
@@ -82,7 +85,7 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
         // The manual and the dashboard call a child in the state FAILED "parked".
         String wanted = this.state.equalsIgnoreCase("parked") ? Claim.State.FAILED.name()
                 : this.state.toUpperCase(Locale.ROOT);
-        List<String> known = states();
+        List<String> known = Stream.concat(states().stream(), Stream.of(FAILING)).toList();
         if (!known.contains(wanted)) {
             throw invalid("state", this.state, "one of " + known, Suggestion.didYouMean(this.state, known));
         }

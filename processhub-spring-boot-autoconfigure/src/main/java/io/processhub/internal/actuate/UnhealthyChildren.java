@@ -7,17 +7,17 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.MemberId;
-import io.processhub.internal.hub.LocalHub;
+import io.processhub.Role;
 import io.processhub.internal.hub.StatusOverlayRegistry;
+import io.processhub.internal.restart.FailureMark;
 import io.processhub.internal.restart.QuarantineMark;
-import io.processhub.internal.restart.RecoveryMark;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the children of this member that need an operator's attention. */
@@ -25,12 +25,6 @@ public final class UnhealthyChildren {
 
     /** The maximum number of IDs in one health detail. The endpoint lists all of them. */
     private static final int MAX_NAMES = 10;
-
-    /**
-     * The number of starts after which a child with an error counts as failing
-     * repeatedly.
-     */
-    private static final int REPEATED_FAILURE_THRESHOLD = 3;
 
     private final List<String> restarting = new ArrayList<>();
 
@@ -40,16 +34,14 @@ public final class UnhealthyChildren {
 
     private final List<String> stuck = new ArrayList<>();
 
+    private final List<String> failing = new ArrayList<>();
+
     private final Map<ChildKey, String> computing;
 
     private @Nullable String lastError;
 
-    private int all;
-
-    private final Map<String, Integer> failingByType = new HashMap<>();
-
-    /** The children that have other replicas, and do not count as failing. */
-    private final List<ChildKey> replicated = new ArrayList<>();
+    /** The claims of the active replicas, by type. */
+    private final Map<String, List<Claim>> active = new HashMap<>();
 
     private UnhealthyChildren(Map<ChildKey, String> computing) {
         this.computing = computing;
@@ -62,20 +54,21 @@ public final class UnhealthyChildren {
     public static UnhealthyChildren of(Hub hub, Map<ChildKey, String> computing) {
         UnhealthyChildren troubles = new UnhealthyChildren(computing);
         MemberId self = hub.localMember().id();
-        StatusOverlayRegistry.count(hub.registry(), (row, count) -> {
+        StatusOverlayRegistry.count(hub.registry(), (row, _) -> {
             Claim claim = row.claimOf(self);
             if (claim != null) {
-                troubles.add(row, claim, count);
+                troubles.add(row, claim);
             }
         });
         Collections.sort(troubles.restarting);
         Collections.sort(troubles.parked);
         Collections.sort(troubles.quarantined);
         Collections.sort(troubles.stuck);
+        Collections.sort(troubles.failing);
         return troubles;
     }
 
-    private void add(ChildRecord row, Claim claim, int count) {
+    private void add(ChildRecord row, Claim claim) {
         String name = row.key().value();
         if (claim.state() == Claim.State.STUCK) {
             this.stuck.add(name);
@@ -83,14 +76,15 @@ public final class UnhealthyChildren {
         if (row.isRemoved()) {
             return;
         }
-        this.all += count;
-        boolean failing = false;
+        if (claim.role() == Role.ACTIVE) {
+            this.active.computeIfAbsent(row.spec().type(), (_) -> new ArrayList<>()).add(claim);
+        }
+        if (FailureMark.failsOn(claim.member(), row)) {
+            this.failing.add(name);
+        }
         if (claim.state() == Claim.State.FAILED) {
             this.parked.add(name);
-            failing = !QuarantineMark.isQuarantined(claim);
-            if (!failing) {
-                // The child is suspected of crashing another member. That is not this
-                // member's fault, so the child does not count as failing.
+            if (QuarantineMark.isQuarantined(claim)) {
                 this.quarantined.add(name);
             }
         }
@@ -99,45 +93,40 @@ public final class UnhealthyChildren {
             // between failures.
             this.restarting.add(name);
             this.lastError = claim.error();
-            // A child that has been running for some seconds may well have recovered, so
-            // it must not keep the member out of service for minutes.
-            boolean recovering = RecoveryMark.isOn(claim.error());
-            failing = claim.incarnation() >= REPEATED_FAILURE_THRESHOLD && !recovering;
-        }
-        if (failing) {
-            this.failingByType.merge(row.spec().type(), 1, Integer::sum);
-        }
-        else if (row.claims().size() > 1) {
-            this.replicated.add(row.key());
         }
     }
 
     /**
-     * Return the health reason if at least the given fraction of the children is parked
-     * or failing repeatedly. A fraction of 0 disables the check. Children that have
-     * already worked on this member do not count: their failures probably have an
-     * external cause, which would take all members out of service at once.
+     * Return why a type that has not worked on this member takes it out of service, or
+     * {@code null} if it does not.
+     * @param share the fraction of the type's children that must be parked or keep
+     * failing
+     * @param waits whether the member is out of service until the type has worked
      */
-    public Optional<String> failing(double share, LocalHub hub) {
-        long failing = this.failingByType.entrySet()
-            .stream()
-            .mapToLong((type) -> hub.runJournal().suspects(type.getKey(), type.getValue()))
-            .sum();
-        if (share <= 0 || failing == 0) {
-            return Optional.empty();
+    public @Nullable String objection(String type, double share, boolean waits) {
+        List<Claim> claims = this.active.getOrDefault(type, List.of());
+        // A quarantined child is suspected of crashing another member, not this one.
+        long failed = claims.stream()
+            .filter((claim) -> FailureMark.isOn(claim.error())
+                    || claim.state() == Claim.State.FAILED && !QuarantineMark.isQuarantined(claim))
+            .count();
+        if (!waits && (failed == 0 || failed < share * claims.size())) {
+            return null;
         }
-        // Standbys and newly promoted replicas do not show that this member can do the
-        // work. If they are the majority, however, the failures do not show the opposite.
-        long untried = this.replicated.stream().filter((key) -> !hub.isWorking(key)).count();
-        long counted = this.all - ((untried <= failing) ? untried : 0);
-        return (failing < share * counted) ? Optional.empty()
-                : Optional.of(failing + " of " + counted + " children on this member are parked or failing repeatedly");
+        String error = claims.stream().map(Claim::error).filter(Objects::nonNull).findFirst().orElse(null);
+        String cause = claims.isEmpty() ? "None has moved here yet; the log of their members shows what delays a move."
+                : (error != null)
+                        ? failed + " of the " + claims.size() + " here are parked or keep failing. Error: " + error
+                        : "It needs a heartbeat, or 10 s without a failure if the type has no heartbeatTimeout.";
+        return "no child of type '" + type
+                + "' has worked on this member, although the type was working on others when it joined. " + cause;
     }
 
     /** Return the health details, which are empty if all children are healthy. */
     public Map<String, Object> details() {
         Map<String, Object> details = new LinkedHashMap<>();
         put(details, "restarting", this.restarting, "lastError", this.lastError);
+        put(details, "failing", this.failing, "", null);
         put(details, "parked", this.parked, "", null);
         put(details, "quarantined", this.quarantined, "", null);
         put(details, "stuck", this.stuck, "", null);

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -30,7 +31,9 @@ import io.processhub.internal.monitor.RunJournal;
 import io.processhub.internal.protocol.ChildHistory;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.time.RunningClock;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -165,11 +168,6 @@ public final class ChildThreads {
 
     /** Pass a signal to the coordinator. Usually called on the child's own thread. */
     private void onSignal(CoordinatorInput signal) {
-        if (signal instanceof CoordinatorInput.ChildExited exited) {
-            Optional.ofNullable(this.running.get(exited.key()))
-                .ifPresent((ended) -> this.journal.ended(ended.type(), ended.timeActive(),
-                        exited.reason() instanceof ExitReason.Completed));
-        }
         removeIfExited(signal, this.running);
         this.host.signal(signal);
     }
@@ -318,17 +316,24 @@ public final class ChildThreads {
         return this.journal;
     }
 
-    /** Return how long a child's current instance has been running in the active role. */
-    public Duration timeActive(ChildKey key) {
-        return Optional.ofNullable(find(key)).map(Incarnation::timeActive).orElse(Duration.ZERO);
-    }
-
     /** Describe the runs of children on this member. May be called from any thread. */
     public List<ChildHistory> histories(List<ChildKey> keys, int maxFailures) {
         return keys.stream()
             .map((key) -> this.journal.find(key,
-                    Optional.ofNullable(find(key)).map(Incarnation::runningSince).orElse(0L), maxFailures))
+                    Optional.ofNullable(find(key)).map(Incarnation::runningSince).orElse(0L),
+                    Optional.ofNullable(find(key)).map(Incarnation::lastHeartbeat).orElse(0L), maxFailures))
             .toList();
+    }
+
+    /** Return the job that times out the children that send no heartbeats. */
+    public Job heartbeatCheck() {
+        RunningClock clock = new RunningClock(Job.TICK.multipliedBy(3));
+        AtomicLong lastCheck = new AtomicLong();
+        return Job.every(Job.TICK.multipliedBy(2), "check the heartbeats of children", () -> {
+            long now = clock.nanos();
+            long elapsed = now - lastCheck.getAndSet(now);
+            this.running.values().forEach((incarnation) -> incarnation.checkHeartbeat(elapsed));
+        });
     }
 
     public CarrierStarvationDetector carrierStarvation() {

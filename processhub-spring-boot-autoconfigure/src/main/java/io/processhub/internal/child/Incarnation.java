@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -38,6 +38,7 @@ import io.processhub.internal.progress.WorkHandle;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.restart.HeartbeatTimer;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.time.Time;
@@ -63,6 +64,8 @@ import org.slf4j.Logger;
 public final class Incarnation implements TimedChild, MailboxOwner {
 
     private static final Logger log = EscapingLogger.of(Incarnation.class);
+
+    private static final String SILENT = "it has sent no heartbeat within its timeout (@HubProcess heartbeatTimeout)";
 
     /**
      * The original start request. Its epoch and incarnation number identify this object
@@ -105,8 +108,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     /** When the bean began to run, in milliseconds since 1970, or 0 until then. */
     private volatile long runningSince;
 
-    /** When the running bean received its current role, in {@link Time#nanos()}. */
-    private volatile long roleSince;
+    private final @Nullable HeartbeatTimer heartbeats;
+
+    /** Whether the child has to end because it has sent no heartbeat in time. */
+    private volatile boolean silent;
 
     /** Created on first use, so that it costs a running child no memory. */
     private volatile @Nullable EntityRetirement retirement;
@@ -134,7 +139,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied,
                 () -> retirement().retire(true));
         this.context = new IncarnationContext(start, this.executionState, this.acting, this.work,
-                host.outputs().progress(), this::onContextUsed);
+                host.outputs().progress(), this::onContextUsed, this::onHeartbeat);
+        this.heartbeats = Optional.ofNullable(host.types().heartbeatTimeout(type()))
+            .map(HeartbeatTimer::new)
+            .orElse(null);
         this.gate = new ReplyGate(() -> claim().state(), host.checkpoints().entities().clock(),
                 host.types().isPipelined(type()));
 
@@ -335,8 +343,33 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return this.runningSince;
     }
 
-    Duration timeActive() {
-        return (this.runningSince != 0 && hasActiveRole()) ? Time.since(this.roleSince) : Duration.ZERO;
+    long lastHeartbeat() {
+        return (this.heartbeats != null) ? this.heartbeats.lastHeartbeat() : 0;
+    }
+
+    private void onHeartbeat() {
+        if (this.heartbeats != null && hasActiveRole() && this.heartbeats.beat(Time.now().toEpochMilli())) {
+            this.host.signal(new CoordinatorInput.FirstHeartbeat(key(), startEpoch(), number()));
+        }
+    }
+
+    /** Count the time since the last check, unless the child could not work in it. */
+    void checkHeartbeat(long nanos) {
+        if (this.heartbeats != null && !this.silent && hasActiveRole() && thread().getState() != Thread.State.NEW
+                && this.executionState.phase() == ExecutionState.Phase.RUNNING && !this.executionState.mayBeFenced()
+                && this.heartbeats.advance(nanos)) {
+            timeOut();
+        }
+    }
+
+    /** Let the child fail because it has sent no heartbeat in time. */
+    public void timeOut() {
+        this.silent = true;
+        String stack = stack();
+        if (this.host.monitor().failures().isFirst(key(), type(), "sent no heartbeat in time", stack, SILENT)) {
+            log.warn("Child {} is interrupted and counts as failed: {}\n" + stack, key(), SILENT);
+        }
+        restart();
     }
 
     private void activate() {
@@ -352,8 +385,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     private void onClaimApplied(Claim claim) {
+        if (this.heartbeats != null && !hasActiveRole()) {
+            this.heartbeats.roleChanged();
+        }
         if (this.context.changeClaim(claim)) {
-            this.roleSince = Time.nanos();
             this.roles.add(claim.role());
             activate();
         }
@@ -456,9 +491,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     /** Try to continue as a standby, and return whether that has succeeded. Blocks. */
-    boolean demote(BooleanSupplier possible) throws InterruptedException {
+    boolean demote() throws InterruptedException {
         ChildTypes.Instance instance = this.initialized;
-        return instance != null && new Demotion(this, this.roles, possible).complete(instance);
+        return instance != null && new Demotion(this, this.executionState, this.roles).complete(instance);
     }
 
     void reopenMailbox(ChildTypes.Instance instance) {
@@ -629,14 +664,13 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         if (!new BeanLifecycle(this, this.host).initialize(instance)) {
             return;
         }
-        this.roleSince = Time.nanos();
         this.runningSince = Time.now().toEpochMilli();
         this.initialized = instance;
         // Introspect the class now, because that is slow the first time. Reporting the
         // start may stop the child on its previous member, so this one must be ready by
         // then.
         ChildMethods.of(instance.type());
-        this.host.signal(new CoordinatorInput.ChildUp(key(), startEpoch(), number()));
+        this.host.signal(new CoordinatorInput.ChildUp(key(), startEpoch(), number(), this.heartbeats != null));
     }
 
     private void openRoles(Object bean) {
@@ -694,9 +728,6 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * @return the exit reason, or {@code null} if the child resumes
      */
     private @Nullable ExitReason returned(@Nullable Throwable thrown) throws InterruptedException {
-        if (!hasActiveRole()) {
-            freezing().abortDemotion();
-        }
         Duration grace = this.executionState.timeLeft(this.context.spec().shutdown());
         this.executionState.returned();
         ExitReason reason = reason(thrown);
@@ -727,6 +758,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     private ExitReason reason(@Nullable Throwable thrown) {
+        if (this.silent) {
+            return new ExitReason.Failed(SILENT);
+        }
         if (this.executionState.hasToEnd()) {
             return new ExitReason.Stopped();
         }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
@@ -43,18 +44,16 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     private final Runnable onUse;
 
+    private final Runnable onHeartbeat;
+
     private volatile boolean hasAlarms;
 
     private volatile boolean hasHandover;
 
-    /** Whether the child has read its role outside a call, in which it may act on it. */
     private volatile boolean hasReadRole;
 
     /** Whether the role becomes passive when the main thread next reads it. */
     private volatile boolean demoting;
-
-    /** Whether the main thread has been back in its loop since the latest demotion. */
-    private volatile boolean looped;
 
     /**
      * The spec from the registry, replaced by the customized spec once the bean exists.
@@ -75,7 +74,8 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
      * checkpoint or sleeps
      */
     IncarnationContext(Effect.StartChild start, ExecutionState executionState, ActingClaim acting, RunningWork work,
-            ProgressBoard progress, Runnable onUse) {
+            ProgressBoard progress, Runnable onUse, Runnable onHeartbeat) {
+        this.onHeartbeat = onHeartbeat;
         this.progress = progress;
         this.work = work;
         this.spec = start.spec();
@@ -101,10 +101,11 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     }
 
     /** Switch to another claim, and return whether the role has changed. */
-    boolean changeClaim(Claim next) {
+    synchronized boolean changeClaim(Claim next) {
         Role before = this.claim.role();
         this.demoting = false;
         this.claim = next;
+        notifyAll();
         return next.role() != before;
     }
 
@@ -135,26 +136,34 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     @Override
     public Role role() {
-        if (!ChildIdentity.isInCall()) {
-            this.hasReadRole = true;
-        }
-        if (markLooped() && this.demoting) {
+        this.hasReadRole = true;
+        if (this.demoting && Thread.currentThread() == this.executionState.thread()) {
             demote(false);
         }
         return this.claim.role();
     }
 
-    /** Return whether the current thread is the main thread. */
-    private boolean markLooped() {
-        boolean main = Thread.currentThread() == this.executionState.thread();
-        if (main) {
-            this.looped = true;
+    @Override
+    public void awaitActiveRole() throws InterruptedException {
+        while (isActive()) {
+            if (role() == Role.ACTIVE) {
+                return;
+            }
+            awaitPromotion();
         }
-        return main;
+        throw new InterruptedException("Child '" + key() + "' has to stop");
     }
 
-    boolean hasLooped() {
-        return this.looped;
+    /** A stop interrupts only the main thread, so the others have to check for it. */
+    private synchronized void awaitPromotion() throws InterruptedException {
+        if (this.claim.role() != Role.ACTIVE) {
+            TimeUnit.SECONDS.timedWait(this, 1);
+        }
+    }
+
+    @Override
+    public void heartbeat() {
+        this.onHeartbeat.run();
     }
 
     boolean hasReadRole() {
@@ -171,7 +180,6 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
      * @param onNextRead whether to wait until the main thread reads the role
      */
     void demote(boolean onNextRead) {
-        this.looped = false;
         this.demoting = onNextRead;
         if (!onNextRead) {
             this.claim = this.claim.with(Role.PASSIVE);
@@ -186,7 +194,6 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     @Override
     public boolean isActive() {
         this.onUse.run();
-        markLooped();
         return this.executionState.isActive();
     }
 
@@ -279,7 +286,6 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     @Override
     public void sleep(Duration duration) throws InterruptedException {
         this.onUse.run();
-        markLooped();
         this.executionState.sleep(duration);
     }
 

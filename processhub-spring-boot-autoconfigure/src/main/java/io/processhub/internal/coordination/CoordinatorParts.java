@@ -74,6 +74,8 @@ final class CoordinatorParts {
 
     final Quarantine quarantine;
 
+    final Probation probation;
+
     /**
      * How long the owners have to take over a child from a departed member before that
      * member's claim is removed. This includes the time for which the departed member's
@@ -128,11 +130,13 @@ final class CoordinatorParts {
         this.pauses = new PauseRequests(member, view, calls, this.quorum);
         this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings,
                 relocations);
+        this.probation = new Probation(member, this.children, this.registry, strategies, this.effectiveSettings,
+                this.moveRequests, settings.restart());
         this.mapResponses = new MapResponseHandler(member, this.registry, this.startHandler, this.stops, this.pauses,
                 retryDelay);
 
         Promotions promotions = new Promotions(member, this.children, calls, this.roles, this.quarantine, this.limits,
-                this.arrivals);
+                this.arrivals, this.restarts);
         Claims claims = new Claims(member, this.children, calls, strategies, this.roles, promotions, this.quarantine,
                 this.crashes);
         FailedChildRelocator unfit = new FailedChildRelocator(member, this.children, this.registry, strategies,

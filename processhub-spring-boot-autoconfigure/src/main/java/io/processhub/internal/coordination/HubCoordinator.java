@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 import io.processhub.Member;
@@ -190,6 +191,11 @@ public final class HubCoordinator {
         return this.parts.stalled.counts();
     }
 
+    /** See {@link Probation#unprovenTypes()}. May be called from any thread. */
+    public @Nullable Set<String> unprovenTypes() {
+        return this.parts.probation.unprovenTypes();
+    }
+
     /**
      * Return the next request that records this member's departure with the arbiter, if
      * any. Send it once the member has terminated and no child is running on it.
@@ -282,6 +288,7 @@ public final class HubCoordinator {
         this.parts.limits.membersChanged();
         this.parts.restarts.begin();
         this.parts.stalled.begin();
+        this.parts.probation.scheduleCheck();
         this.parts.quorum.begin();
     }
 
@@ -300,7 +307,10 @@ public final class HubCoordinator {
             return;
         }
         switch (signal) {
-            case CoordinatorInput.NodesChanged nodes -> this.handshake.nodesChanged(nodes);
+            case CoordinatorInput.NodesChanged nodes -> {
+                this.parts.probation.recordWork();
+                this.handshake.nodesChanged(nodes);
+            }
             case CoordinatorInput.Repartitioning parts -> this.parts.migration.repartitioning(parts.on());
             case CoordinatorInput.Absent absent -> this.handshake.absent(absent);
             case CoordinatorInput.Received received -> receive(received.message());
@@ -332,7 +342,12 @@ public final class HubCoordinator {
                 this.parts.startHandler.up(up.key());
                 this.parts.stalled.started(up.key());
             }
-            case CoordinatorInput.ChildExited exited -> this.parts.restarts.exited(exited);
+            case CoordinatorInput.FirstHeartbeat heartbeat -> this.parts.restarts.heartbeat(heartbeat);
+            case CoordinatorInput.BeginProbation _ -> this.parts.probation.enableProbes();
+            case CoordinatorInput.ChildExited exited -> {
+                this.parts.probation.exiting(exited);
+                this.parts.restarts.exited(exited);
+            }
             case CoordinatorInput.ChildStuck stuck -> this.parts.restarts.stuck(stuck);
             case CoordinatorInput.ArbiterResponse ruled -> this.parts.quorum.receive(ruled);
             case CoordinatorInput.ArbiterRead read -> this.parts.quorum.receive(read);
@@ -365,6 +380,10 @@ public final class HubCoordinator {
     private void receive(Message message) {
         switch (message) {
             case Message.Hello hello -> {
+                if (!this.member.membership().isPresent(hello.member().id())) {
+                    this.parts.probation.recordWork();
+                }
+                this.parts.effectiveSettings.addWorkedTypes(hello.profile().workedTypes());
                 this.handshake.receive(hello);
                 this.parts.quorum.sendVoterSet(hello.member().node());
                 if (this.parts.effectiveSettings.mergePause(hello.profile())) {

@@ -15,8 +15,8 @@ import io.processhub.Role;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.registry.MapCalls;
+import io.processhub.internal.restart.FailureMark;
 import io.processhub.internal.restart.QuarantineMark;
-import io.processhub.internal.restart.RecoveryMark;
 import io.processhub.restart.ExitReason;
 import io.processhub.restart.RestartDecision;
 import io.processhub.restart.RestartHistory;
@@ -28,8 +28,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalChild {
 
-    /** The number of failures in a row after which a standby takes over. */
-    private static final int FAILURES_BEFORE_TAKEOVER = 3;
+    /** How long a child without heartbeats must be active to show that it works. */
+    private static final Duration WORKING_TIME = Duration.ofSeconds(10);
+
+    /** The minimum time after which a restarted child is considered to have recovered. */
+    private static final Duration RECOVERY = Duration.ofSeconds(2);
+
+    /** A child that fails sooner keeps backing off, even if it has sent a heartbeat. */
+    private static final Duration MIN_RUN = Duration.ofSeconds(1);
 
     private static final String PARKED_WITH_ACTIVE = "parked with the active replica";
 
@@ -77,6 +83,14 @@ final class LocalChild {
     private boolean unstarted;
 
     private boolean up;
+
+    private boolean sendsHeartbeats;
+
+    /** Whether the incarnation has sent a heartbeat since it became active. */
+    private boolean heartbeat;
+
+    /** Whether the incarnation has itself requested the stop that is in progress. */
+    private boolean fenced;
 
     private boolean overdue;
 
@@ -234,6 +248,8 @@ final class LocalChild {
     void follow(Claim claim, Instant now) {
         if (claim.role() == Role.ACTIVE && role() == Role.PASSIVE) {
             this.promotedAt = now;
+            this.heartbeat = false;
+            this.error = FailureMark.isOn(claim.error()) ? claim.error() : this.error;
             this.overdue &= !this.promotionQueued;
             if (this.failures != null && this.failures.hasExpired(now)) {
                 this.failures = null;
@@ -338,7 +354,8 @@ final class LocalChild {
         return this.arriving;
     }
 
-    void markUp(Instant now) {
+    void markUp(Instant now, boolean sendsHeartbeats) {
+        this.sendsHeartbeats = sendsHeartbeats;
         this.upSince = now;
         this.up = true;
         this.overdue = false;
@@ -510,22 +527,41 @@ final class LocalChild {
         return (this.up || this.phase.hasThread()) ? null : this.error;
     }
 
+    void markHeartbeat() {
+        this.heartbeat = true;
+    }
+
+    void markFenced() {
+        this.fenced = true;
+    }
+
+    private boolean needsHeartbeat() {
+        return this.sendsHeartbeats && role() == Role.ACTIVE;
+    }
+
     /**
-     * Return whether the given incarnation has started successfully while the error of a
-     * previous failure is still recorded.
+     * Return whether the current incarnation has shown that it works: by a heartbeat if
+     * its type sends those, and otherwise by the time for which it has been active.
      */
-    boolean hasRecovered(int incarnation) {
-        return this.error != null && QuarantineMark.of(this.error) == null && this.incarnation == incarnation
-                && this.phase == ChildPhase.RUNNING && this.up;
+    boolean hasWorked(Instant now) {
+        return this.phase.hasThread() && role() == Role.ACTIVE
+                && (needsHeartbeat() ? this.heartbeat : hasRunFor(WORKING_TIME, now));
     }
 
-    /** See {@link RestartHistory#recoveryTime()}. */
+    private boolean hasRunFor(Duration time, Instant now) {
+        return !runningSince(now).plus(time).isAfter(now);
+    }
+
+    /** Return whether the child runs, and has overcome the failure that it reports. */
+    boolean hasRecovered(Instant now) {
+        return this.error != null && QuarantineMark.of(this.error) == null && this.phase == ChildPhase.RUNNING
+                && (!needsHeartbeat() || this.heartbeat) && hasRunFor(recoveryTime(), now);
+    }
+
+    /** Return how long the child must run before its error is cleared. */
     Duration recoveryTime() {
-        return (this.failures != null) ? this.failures.in(role()).recoveryTime() : Duration.ZERO;
-    }
-
-    void markRecovering() {
-        this.error = RecoveryMark.addTo(Objects.requireNonNull(this.error));
+        return Collections
+            .max(List.of(RECOVERY, (this.failures != null) ? this.failures.recoveryTime(role()) : RECOVERY));
     }
 
     void clearError() {
@@ -581,6 +617,8 @@ final class LocalChild {
     }
 
     void nextIncarnation() {
+        this.heartbeat = false;
+        this.fenced = false;
         this.failing = false;
         this.phase = ChildPhase.RUNNING;
         this.args = this.spec.args();
@@ -602,7 +640,8 @@ final class LocalChild {
      * determines what happens next
      */
     @Nullable RestartDecision exited(ExitReason reason, Instant now) {
-        if (this.phase == ChildPhase.STOPPING && !RestartHistory.isDone(this.policy, reason)
+        boolean timedOut = this.fenced && reason instanceof ExitReason.Failed;
+        if (this.phase == ChildPhase.STOPPING && !timedOut && !RestartHistory.isDone(this.policy, reason)
                 || reason instanceof ExitReason.Stopped) {
             this.phase = ChildPhase.STOPPED;
             return null;
@@ -614,15 +653,20 @@ final class LocalChild {
             this.error = failed.error();
             return null;
         }
-        RestartDecision decision = failures().onExit(role(), reason, runningSince(now), now);
+        // With heartbeats, a run counts as long enough for any policy, or not at all.
+        Instant since = !needsHeartbeat() ? runningSince(now)
+                : (hasWorked(now) && hasRunFor(MIN_RUN, now)) ? Instant.EPOCH : now;
+        RestartDecision decision = failures().onExit(role(), reason, since, now);
         this.phase = ChildPhase.after(decision);
         this.error = decision.errorAfter(reason, this.error);
         this.ending = (this.phase == ChildPhase.COMPLETED && reason instanceof ExitReason.Failed failure)
                 ? Ending.failed(failure.error()) : Ending.COMPLETED;
         this.relocationPending = this.phase == ChildPhase.PARKED
                 && this.policy.escalation() == RestartPolicy.Escalation.RELOCATE;
-        this.failing = this.phase == ChildPhase.WAITING
-                && failures().in(role()).consecutiveRestarts() >= FAILURES_BEFORE_TAKEOVER;
+        this.failing = this.phase == ChildPhase.WAITING && failures().isBackingOff(role());
+        boolean relapses = this.phase == ChildPhase.WAITING && reason instanceof ExitReason.Failed
+                && failures().keepsRelapsing(role(), Duration.between(runningSince(now), now));
+        this.error = (this.failing || relapses) ? FailureMark.addTo(Objects.requireNonNull(this.error)) : this.error;
         return decision;
     }
 

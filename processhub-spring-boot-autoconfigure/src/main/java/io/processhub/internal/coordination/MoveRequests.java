@@ -63,6 +63,17 @@ final class MoveRequests {
      */
     private final Set<ChildKey> pinned = new HashSet<>();
 
+    /**
+     * The children with which this member still has to prove itself (see
+     * {@link Probation}).
+     */
+    private final Set<ChildKey> probes = new HashSet<>();
+
+    /** The probes that stay pinned during a deployment, so that they move only once. */
+    private final Set<ChildKey> deployed = new HashSet<>();
+
+    private boolean deploying;
+
     private List<MemberId> members = List.of();
 
     MoveRequests(LocalMember member, LocalChildren children, RegistryView view, StrategyCalls strategies,
@@ -89,7 +100,11 @@ final class MoveRequests {
         }
         this.pending.computeIfAbsent(call.key(), (key) -> new LinkedHashMap<>()).put(call.request(), call);
         this.member.later(TIMEOUT, () -> expire(call));
-        Message.MoveChild order = new Message.MoveChild(call.key(), claim.epoch(), call.target());
+        sendOrder(call.key(), claim, call.target());
+    }
+
+    private void sendOrder(ChildKey key, Claim claim, MemberId target) {
+        Message.MoveChild order = new Message.MoveChild(key, claim.epoch(), target);
         if (claim.member().equals(this.member.self())) {
             receive(order);
         }
@@ -100,6 +115,17 @@ final class MoveRequests {
                 .filter((member) -> member.id().equals(claim.member()))
                 .forEach((holder) -> this.member.send(holder.node(), order));
         }
+    }
+
+    Set<ChildKey> probes() {
+        return this.probes;
+    }
+
+    /** Pin a child to this member, and request its move if it is active elsewhere. */
+    void requestProbe(ChildRecord row) {
+        this.probes.add(row.key());
+        this.deployed.add(row.key());
+        row.active().ifPresent((claim) -> sendOrder(row.key(), claim, this.member.self()));
     }
 
     private @Nullable String rejectionReason(CoordinatorInput.Move call, @Nullable ChildRecord row,
@@ -183,7 +209,7 @@ final class MoveRequests {
         return this.orders.containsKey(key);
     }
 
-    private static boolean isActiveOn(MemberId member, ChildRecord row) {
+    static boolean isActiveOn(MemberId member, ChildRecord row) {
         Claim claim = row.claimOf(member);
         return claim != null && claim.role() == Role.ACTIVE;
     }
@@ -271,7 +297,16 @@ final class MoveRequests {
         List<MemberId> now = this.member.membership().staying().stream().map(Member::id).toList();
         if (!now.equals(this.members)) {
             this.members = now;
-            this.pinned.retainAll(this.relocations.membersChanged());
+            boolean wasDeploying = this.deploying;
+            this.deploying = this.member.membership()
+                .staying()
+                .stream()
+                .map((other) -> other.application().version())
+                .distinct()
+                .count() > 1;
+            this.deployed.removeIf((key) -> !wasDeploying && !this.deploying);
+            Set<ChildKey> relocated = this.relocations.membersChanged();
+            this.pinned.removeIf((key) -> !relocated.contains(key) && !this.deployed.contains(key));
             cancelMoves();
         }
     }

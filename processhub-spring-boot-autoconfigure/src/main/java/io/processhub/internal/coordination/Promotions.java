@@ -12,6 +12,7 @@ import io.processhub.Role;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.MapCalls;
+import io.processhub.internal.restart.FailureMark;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * {@link RoleMoves} decides so. Also notifies running children when their claim changes.
  */
 record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Roles roles, Quarantine quarantine,
-        StartLimits limits, Arrivals arrivals) {
+        StartLimits limits, Arrivals arrivals, Restarts restarts) {
 
     /**
      * Return whether a replicated child lacks a working active replica, has lost one of
@@ -100,7 +101,7 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
         if (granted.isPresent()) {
             this.children.offer(row.key());
             this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), gone, heir.member(), granted.getAsLong(),
-                    Quarantine.markOf(held)));
+                    FailureMark.isOn(held.error()) ? held.error() : Quarantine.markOf(held)));
         }
         return granted.isPresent();
     }
@@ -148,6 +149,7 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
 
     private void follow(LocalChild child, Claim claim) {
         child.follow(claim, this.member.now());
+        this.restarts.awaitRecovery(child);
         if (child.phase() == ChildPhase.RUNNING) {
             this.member.outbox().add(child.changeClaim());
         }

@@ -24,6 +24,12 @@ final class ReplicaFailures {
      */
     private static final Duration EXPIRY = Duration.ofMinutes(2);
 
+    /** The number of failures after which a child counts as failing repeatedly. */
+    private static final int REPEATED = 3;
+
+    /** A run that lasts this long ends any series of failures. */
+    private static final Duration STABLE_RUN = Duration.ofMinutes(10);
+
     private final RestartPolicy policy;
 
     private final long seed;
@@ -33,6 +39,11 @@ final class ReplicaFailures {
     private RestartHistory active;
 
     private Instant lastFailure = Instant.EPOCH;
+
+    /** How many runs have failed although they were long enough to reset the backoff. */
+    private int relapses;
+
+    private Duration lastRelapse = Duration.ZERO;
 
     ReplicaFailures(ChildKey key, RestartPolicy policy) {
         this.policy = policy;
@@ -59,6 +70,27 @@ final class ReplicaFailures {
     void adopt(RestartSummary history, Instant now) {
         this.active = new RestartHistory(this.policy, this.seed, history, now);
         this.lastFailure = now;
+    }
+
+    /**
+     * Return whether the backoff has grown several times, so that a standby takes over.
+     */
+    boolean isBackingOff(Role role) {
+        return in(role).consecutiveRestarts() >= REPEATED;
+    }
+
+    /** Record the length of a failed run, and return whether such runs keep failing. */
+    boolean keepsRelapsing(Role role, Duration run) {
+        if (in(role).consecutiveRestarts() == 1) {
+            this.relapses = (run.compareTo(STABLE_RUN) < 0) ? this.relapses + 1 : 0;
+            this.lastRelapse = run;
+        }
+        return this.relapses >= REPEATED;
+    }
+
+    /** Return how long the next run must last to outlast those that have failed. */
+    Duration recoveryTime(Role role) {
+        return (this.relapses >= REPEATED) ? this.lastRelapse.multipliedBy(2) : in(role).recoveryTime();
     }
 
 }

@@ -48,9 +48,6 @@ final class Restarts {
      */
     private static final int MIN_MARKS = 8;
 
-    /** The minimum time after which a restarted child is considered to have recovered. */
-    private static final Duration RECOVERY = Duration.ofSeconds(2);
-
     private final LocalMember member;
 
     private final LocalChildren children;
@@ -127,32 +124,32 @@ final class Restarts {
         LocalChild child = this.children.find(signal.key(), signal.epoch(), signal.incarnation());
         if (child != null) {
             this.arrivals.up(signal.key(), child.isArriving());
-            child.markUp(this.member.now());
+            child.markUp(this.member.now(), signal.sendsHeartbeats());
             if (this.starting.remove(signal.key())) {
                 this.member.work().soon(signal.key());
                 this.marks = MIN_MARKS;
             }
-            if (child.hasRecovered(signal.incarnation())) {
-                this.member.later(RECOVERY, () -> runsAgain(child, signal.incarnation()));
-            }
+            awaitRecovery(child);
         }
     }
 
-    /** Retain the error of a child that has run for longer than this before failing. */
-    private void runsAgain(LocalChild child, int incarnation) {
-        Duration remaining = child.recoveryTime().minus(RECOVERY);
-        if (!remaining.isPositive()) {
-            recovered(child, incarnation);
-        }
-        else if (child.hasRecovered(incarnation)) {
-            child.markRecovering();
-            this.member.work().soon(child.key());
-            this.member.later(remaining, () -> recovered(child, incarnation));
+    void heartbeat(CoordinatorInput.FirstHeartbeat signal) {
+        LocalChild child = this.children.find(signal.key(), signal.epoch(), signal.incarnation());
+        if (child != null) {
+            child.markHeartbeat();
+            clearErrorIfRecovered(child);
         }
     }
 
-    private void recovered(LocalChild child, int incarnation) {
-        if (child.hasRecovered(incarnation)) {
+    /** Clear the error of a child that has begun to run, once it has recovered. */
+    void awaitRecovery(LocalChild child) {
+        if (child.current().error() != null) {
+            this.member.later(child.recoveryTime(), () -> clearErrorIfRecovered(child));
+        }
+    }
+
+    private void clearErrorIfRecovered(LocalChild child) {
+        if (child.hasRecovered(this.member.now())) {
             child.clearError();
             this.member.work().soon(child.key());
         }
@@ -209,8 +206,7 @@ final class Restarts {
                 ? child.current().with(Claim.State.FAILED, 1, failed.error()).error() : null;
         Duration delay = (decision instanceof RestartDecision.Restart restart) ? restart.delay() : null;
         if (error != null || delay != null) {
-            this.member.outbox()
-                .add(new Effect.RecordExit(child.key(), child.spec().type(), child.startId(), error, delay));
+            this.member.outbox().add(new Effect.RecordExit(child.key(), child.startId(), error, delay));
         }
     }
 
@@ -433,6 +429,7 @@ final class Restarts {
     void fenced(CoordinatorInput.ChildFenced fenced) {
         LocalChild child = this.children.find(fenced.key(), fenced.epoch(), fenced.incarnation());
         if (child != null && child.isRunningOrFreezing()) {
+            child.markFenced();
             this.children.abort(child);
         }
     }

@@ -42,7 +42,8 @@ record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migrati
      * @return whether its role is moving
      */
     boolean move(ChildRecord row, Claim held, LocalChild child, List<Member> owners) {
-        Claim replacement = child.isReplaceable() ? this.roles.healthyStandby(row) : null;
+        Claim replacement = (child.isReplaceable() && !this.moveRequests.probes().contains(row.key()))
+                ? this.roles.healthyStandby(row) : null;
         Claim heir = (replacement != null) ? replacement : preferredStandby(row, held, child, owners);
         if (heir == null) {
             return false;

@@ -98,14 +98,18 @@ final class StrategyCalls {
      * owner.
      */
     @Nullable Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs) {
-        return owners(specs, placements(this.member.membership().up()));
+        return ownersAmong(this.member.membership().up(), specs);
+    }
+
+    @Nullable Map<ChildKey, List<Member>> ownersAmong(List<Member> members, Collection<ChildSpec> specs) {
+        return owners(specs, placements(members));
     }
 
     /** Return the owners that the children would have without this member. */
     @Nullable Map<ChildKey, List<Member>> ownersBesideThis(Collection<ChildSpec> specs) {
         MemberId self = this.member.self();
-        return owners(specs, placements(
-                this.member.membership().up().stream().filter((other) -> !other.id().equals(self)).toList()));
+        return ownersAmong(this.member.membership().up().stream().filter((other) -> !other.id().equals(self)).toList(),
+                specs);
     }
 
     /** Return the error for a child that has no owner. */

@@ -39,9 +39,9 @@ import io.processhub.internal.mailbox.GuardedObserver;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
-import io.processhub.internal.monitor.RunJournal;
 import io.processhub.internal.protocol.ChildHistory;
 import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.EntityRanges;
@@ -523,13 +523,19 @@ public final class LocalHub implements Hub {
         return this.run.hosting().entityRequests().directory().histories(queried, keys, maxFailures);
     }
 
-    public RunJournal runJournal() {
-        return this.run.hosting().threads().journal();
+    /**
+     * Return the types of children that were working on other members when this one
+     * joined, and that have not worked here, or null if those are not known yet.
+     */
+    public @Nullable Set<String> unprovenTypes() {
+        return (this.run.view() instanceof Coordination worker) ? worker.coordinator().unprovenTypes() : Set.of();
     }
 
-    /** Return whether a local child has been active for long enough to be healthy. */
-    public boolean isWorking(ChildKey key) {
-        return this.run.hosting().threads().timeActive(key).compareTo(RunJournal.HEALTHY_RUN) >= 0;
+    /** Let this member fetch the children with which it can prove its unproven types. */
+    public void beginProbation() {
+        if (this.run.view() instanceof Coordination worker) {
+            worker.post(new CoordinatorInput.BeginProbation());
+        }
     }
 
     /** Restart the parked replicas of some children, and return those children. */

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
@@ -137,6 +138,9 @@ final class PeriodicWork {
         this.states.open();
         start(this.states.job());
         start(this.host.timers().job());
+        if (types.names().stream().map(types::heartbeatTimeout).anyMatch(Objects::nonNull)) {
+            start(this.hosting.threads().heartbeatCheck());
+        }
         if (types.names().stream().anyMatch(types::hasState)) {
             MapMeasurement maps = new MapMeasurement(this.host.checkpoints(),
                     () -> this.member.isReady() && !this.setup.cluster().isMerging());

@@ -37,6 +37,7 @@ import io.processhub.internal.hub.Vitals;
 import io.processhub.internal.message.MessageEvent;
 import io.processhub.internal.message.MessageStalls;
 import io.processhub.internal.message.MessageWait.Cause;
+import io.processhub.internal.restart.FailureMark;
 import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.internal.store.WriteMonitor;
@@ -165,6 +166,9 @@ public final class HubMeters implements MeterBinder {
         }
         meters.gauge("processhub.children.quarantined", HubMeters::quarantined,
                 "Children parked on this member because they may have crashed other members");
+        meters.gauge("processhub.children.failing",
+                (hub) -> count(hub, (row) -> FailureMark.failsOn(hub.localMember().id(), row)),
+                "Children that keep failing on this member, or whose standby is parked here");
         meters.gauge("processhub.entities.active", LocalHub::activeEntities, "Entities that are active on this member");
         meters.gauge("processhub.memory.pressure", (hub) -> hub.memory().pressure(),
                 "Use of the memory budget for entities and states; 1 means that it is full");

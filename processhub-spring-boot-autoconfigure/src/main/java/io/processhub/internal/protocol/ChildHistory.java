@@ -11,7 +11,8 @@ import io.processhub.ChildKey;
  * @param nextStart when the delay before the latest restart ends
  * @param failures the latest failures on that member, newest first
  */
-public record ChildHistory(ChildKey key, long runningSince, long nextStart, List<Failure> failures) {
+public record ChildHistory(ChildKey key, long runningSince, long nextStart, List<Failure> failures,
+        long lastHeartbeat) {
 
     /** How many failures of a child are retained and shown. */
     public static final int MAX_FAILURES = 5;

@@ -236,7 +236,8 @@ public sealed interface CoordinatorInput {
      * A child instance has become permanently inactive, although its thread may still be
      * running. Either its lease was expired for too long, or the child was about to be
      * granted to another member. This input is needed because the coordinator may not
-     * have noticed that, or may have renewed the lease since.
+     * have noticed that, or may have renewed the lease since. A child that has sent no
+     * heartbeat in time is reported in the same way, and then exits with a failure.
      */
     record ChildFenced(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
     }
@@ -246,8 +247,26 @@ public sealed interface CoordinatorInput {
 
     }
 
-    /** A child's bean has been created and is running. */
-    record ChildUp(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
+    /** A child instance has sent its first heartbeat since it became active. */
+    record FirstHeartbeat(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
+
+    }
+
+    /** The readiness of this member depends on whether children work on it. */
+    record BeginProbation() implements CoordinatorInput {
+
+    }
+
+    /**
+     * A child's bean has been created and is running.
+     *
+     * @param sendsHeartbeats whether its type has a heartbeat timeout
+     */
+    record ChildUp(ChildKey key, long epoch, int incarnation, boolean sendsHeartbeats) implements CoordinatorInput {
+
+        public ChildUp(ChildKey key, long epoch, int incarnation) {
+            this(key, epoch, incarnation, false);
+        }
     }
 
     /**

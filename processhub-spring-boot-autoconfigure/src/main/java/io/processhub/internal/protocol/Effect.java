@@ -245,7 +245,7 @@ public sealed interface Effect {
      * @param error the failure, or {@code null} if the child has returned
      * @param restartDelay the time until its restart, or {@code null} if none is planned
      */
-    record RecordExit(ChildKey key, String type, long startId, @Nullable String error,
+    record RecordExit(ChildKey key, long startId, @Nullable String error,
             @Nullable Duration restartDelay) implements Effect {
     }
 

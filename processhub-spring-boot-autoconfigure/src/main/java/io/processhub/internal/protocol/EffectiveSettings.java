@@ -3,7 +3,9 @@ package io.processhub.internal.protocol;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 import io.processhub.ChildSpec;
 import io.processhub.DistributionStrategy;
@@ -38,6 +40,8 @@ public final class EffectiveSettings {
 
     private volatile boolean movesRoles = true;
 
+    private Set<String> workedTypes = Set.of();
+
     /**
      * Create an instance for a member that has not seen any other member yet.
      * @param strategies the strategies for this member's own settings
@@ -53,8 +57,18 @@ public final class EffectiveSettings {
 
     private void introduce() {
         this.member.membership()
-            .profile(this.member.self(), new MemberProfile(this.own.values(), this.pause, true,
-                    this.own.startIntervals(), new LimitMessage.Limits(this.own.messageLimits()), true, true));
+            .profile(this.member.self(),
+                    new MemberProfile(this.own.values(), this.pause, true, this.own.startIntervals(),
+                            new LimitMessage.Limits(this.own.messageLimits()), true, true, this.workedTypes));
+    }
+
+    /** Add child types that have worked on some member to this member's profile. */
+    public void addWorkedTypes(Set<String> types) {
+        if (!this.workedTypes.containsAll(types)) {
+            this.workedTypes = new TreeSet<>(this.workedTypes);
+            this.workedTypes.addAll(types);
+            introduce();
+        }
     }
 
     /** Return the strategies that all members currently use. */

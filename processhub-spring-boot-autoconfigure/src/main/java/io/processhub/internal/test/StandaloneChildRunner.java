@@ -504,6 +504,11 @@ public final class StandaloneChildRunner {
         return (latest != null) ? latest.incarnation.context().claim().role() : Role.ACTIVE;
     }
 
+    public void timeOut() {
+        run().incarnation.timeOut();
+        run().stopLater();
+    }
+
     /** Expire the child's lease without interrupting the child. */
     public synchronized void loseLease() {
         this.leaseLost = true;

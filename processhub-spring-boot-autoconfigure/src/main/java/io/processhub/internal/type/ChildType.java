@@ -61,11 +61,12 @@ import org.springframework.util.StringUtils;
  * @param retention the retention of an entity type, or null if it has none
  * @param worksUncalled see {@link ChildTypes#worksUncalled}
  * @param startInterval the time between two starts in the cluster, or null for no limit
+ * @param heartbeatTimeout the timeout, or null if its children send no heartbeats
  */
 public record ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
         ConfigurableListableBeanFactory beans, HubProcess annotation, @Nullable Duration idleTimeout,
-        @Nullable Type stateType, @Nullable Duration retention, boolean worksUncalled,
-        @Nullable Duration startInterval) {
+        @Nullable Type stateType, @Nullable Duration retention, boolean worksUncalled, @Nullable Duration startInterval,
+        @Nullable Duration heartbeatTimeout) {
 
     private static final Logger log = EscapingLogger.of(ChildType.class);
 
@@ -115,7 +116,7 @@ public record ChildType(String name, String beanName, Class<?> type, ResolvableT
                 idleTimeout(annotation, type, beans), stateType(beanName, type, beans),
                 retention(annotation, type, beans),
                 !annotation.idleTimeout().isEmpty() && hasCallbacks(type, beans.getMergedBeanDefinition(beanName)),
-                startInterval(annotation, type, beans));
+                startInterval(annotation, type, beans), heartbeatTimeout(annotation, type, beans));
     }
 
     private static void requireSupportedKotlinTypes(String name, Class<?> type, @Nullable Type state) {
@@ -180,6 +181,17 @@ public record ChildType(String name, String beanName, Class<?> type, ResolvableT
                 || StringUtils.hasLength(destroy) && !AbstractBeanDefinition.INFER_METHOD.equals(destroy)
                 || CALLBACK_INTERFACES.stream().anyMatch((callback) -> callback.isAssignableFrom(type))
                 || isAnnotated(type, CALLBACK_ANNOTATIONS);
+    }
+
+    private static @Nullable Duration heartbeatTimeout(HubProcess annotation, Class<?> type,
+            ConfigurableListableBeanFactory beans) {
+        String subject = "Child type '" + annotation.value() + "': " + type.getName();
+        if (!annotation.heartbeatTimeout().isEmpty() && !annotation.idleTimeout().isEmpty()) {
+            throw new HubStartException(subject + " is an entity type and cannot have a heartbeatTimeout.",
+                    "Remove the heartbeatTimeout. The hub reports an entity's calls that hang.");
+        }
+        String text = Objects.toString(beans.resolveEmbeddedValue(annotation.heartbeatTimeout()), "");
+        return text.isBlank() ? null : duration(text, 365, subject + " has an invalid heartbeatTimeout: ", beans);
     }
 
     private static @Nullable Duration retention(HubProcess annotation, Class<?> type,

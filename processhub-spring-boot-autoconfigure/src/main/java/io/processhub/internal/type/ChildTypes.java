@@ -134,6 +134,12 @@ public interface ChildTypes {
         return (known != null) ? known.declared() : null;
     }
 
+    /** Return the heartbeat timeout of a type, or null if it has none. */
+    default @Nullable Duration heartbeatTimeout(String type) {
+        ChildType known = definition(type);
+        return (known != null) ? known.heartbeatTimeout() : null;
+    }
+
     /** Return the retention of an entity type, or null if it has none. */
     default @Nullable Duration retention(String type) {
         ChildType known = definition(type);

@@ -155,4 +155,15 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
         return begun().currentWork();
     }
 
+    @Override
+    public void awaitActiveRole() throws InterruptedException {
+        begun().awaitActiveRole();
+    }
+
+    /** A client that the constructor has opened may call this before the child runs. */
+    @Override
+    public void heartbeat() {
+        Optional.ofNullable(this.begun).ifPresent(ChildContext::heartbeat);
+    }
+
 }

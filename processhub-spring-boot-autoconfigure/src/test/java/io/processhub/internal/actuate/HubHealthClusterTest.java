@@ -121,16 +121,16 @@ class HubHealthClusterTest {
     }
 
     @Test
-    void memberWithRepeatedlyFailingChildrenIsOutOfServiceWithReason() {
+    void childThatHasNeverWorkedAnywhereIsListedAndLeavesItsMemberUp() {
         ApplicationContextRunner failing = this.runner.withUserConfiguration(Broken.class)
             .withPropertyValues("processhub.children[0].id=a", "processhub.children[0].type=broken");
         failing.run((context) -> {
             HubHealthIndicator indicator = indicator(context);
-            await().untilAsserted(() -> assertThat(indicator.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE));
-            assertThat(indicator.health().getDetails())
-                .containsEntry("reason", "1 of 1 children on this member are parked or failing repeatedly")
-                .hasEntrySatisfying("restarting", (restarting) -> assertThat(restarting).asString()
-                    .contains("count=1", "children=[a]", "no such market"));
+            await().until(() -> indicator.health().getDetails().containsKey("failing"));
+            assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
+            assertThat(indicator.health().getDetails()).hasEntrySatisfying("restarting",
+                    (restarting) -> assertThat(restarting).asString()
+                        .contains("count=1", "children=[a]", "no such market"));
             assertThat(new HubHealthIndicator(context.getBean(Hub.class), context.getBean(HubLifecycle.class)).health()
                 .getStatus()).isEqualTo(Status.UP);
         });

@@ -3,7 +3,6 @@ package io.processhub.internal.actuate;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,10 +17,8 @@ import io.processhub.HubProcess;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.RestartPolicy;
-import io.processhub.Role;
 import io.processhub.StartOptions;
 import io.processhub.internal.time.Time;
-import io.processhub.support.FrozenTime;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.WebMember;
@@ -46,91 +43,11 @@ class UpstreamOutageClusterTest {
     /** Completes when the upstream goes down. */
     private static volatile CompletableFuture<String> outage = new CompletableFuture<>();
 
-    /** The only member on which the child "selective" fails. */
-    private static volatile String refusedMember = "";
-
     private final TestApplications cluster = new TestApplications();
 
     @BeforeEach
     void restoreUpstream() {
         outage = new CompletableFuture<>();
-    }
-
-    @Test
-    void outageLeavesAMemberReadyUnlessItsChildrenHaveNeverWorked() {
-        try (WebMember old = start("processhub.cluster.labels.age=old")) {
-            old.hub().start(connection("a").requireLabel("age", "old")).join().orThrow();
-            await().until(() -> CONNECTED.contains("a"));
-            Time.advance(Duration.ofSeconds(10));
-            outage.complete("refused");
-            old.hub().start(connection("added").requireLabel("age", "old")).join().orThrow();
-            awaitParked(old, 2);
-            assertThat(old.get("/health/processHub").status()).isEqualTo(200);
-            assertThat(old.get("/health/processHub").text()).contains("parked");
-            try (WebMember joined = start("processhub.cluster.labels.age=new")) {
-                await().until(() -> joined.hub().members().stream().allMatch(Member::isUp));
-                startWithStandby(old, ChildSpec.of("idle", "keeper", null));
-                joined.hub().start(connection("b").requireLabel("age", "new")).join().orThrow();
-                awaitParked(joined, 3);
-                assertThat(joined.get("/health/processHub").status()).isEqualTo(503);
-                restoreUpstream();
-                joined.hub().restart("b");
-                await().until(() -> joined.get("/health/processHub").status() == 200);
-            }
-        }
-    }
-
-    @Test
-    void childrenThatHaveWorkedDoNotCountTowardALowerShare() {
-        try (WebMember member = start("management.health.processhub.failing-share=0.3")) {
-            Stream.of("x", "y", "z").forEach((id) -> member.hub().start(ChildSpec.of(id, "keeper", null)).join());
-            Stream.of("a", "b").forEach((id) -> member.hub().start(connection(id)).join());
-            await().until(() -> CONNECTED.containsAll(Set.of("a", "b")));
-            Time.advance(Duration.ofSeconds(10));
-            outage.complete("refused");
-            awaitParked(member, 2);
-            assertThat(member.get("/health/processHub").status()).isEqualTo(200);
-
-            Stream.of("c", "d", "e").forEach((id) -> member.hub().start(connection(id)).join());
-            awaitParked(member, 5);
-            assertThat(member.get("/health/processHub").status()).isEqualTo(503);
-        }
-    }
-
-    @Test
-    void oneFailingChildAmongManyStandbysLeavesAMemberReady() {
-        try (WebMember old = start("processhub.cluster.labels.age=old");
-                WebMember joined = start("processhub.cluster.labels.age=new")) {
-            awaitBoth(old, joined);
-            Stream.of("x", "y").forEach((id) -> startWithStandby(old, ChildSpec.of(id, "keeper", null)));
-            outage.complete("refused");
-            joined.hub().start(connection("a").requireLabel("age", "new")).join().orThrow();
-            awaitParked(joined, 1);
-            assertThat(joined.get("/health/processHub").status()).isEqualTo(200);
-        }
-    }
-
-    @Test
-    void promotedStandbyMakesAFailingMemberReadyOnlyOnceItHasWorked() {
-        try (WebMember old = start("processhub.cluster.labels.age=old");
-                WebMember joined = start("processhub.cluster.labels.age=new")) {
-            awaitBoth(old, joined);
-            startWithStandby(old, connection("selective").restart(new RestartPolicy(RestartPolicy.Mode.PERMANENT, 0,
-                    Duration.ofHours(1), RestartPolicy.Backoff.DEFAULT)));
-            outage.complete("refused");
-            joined.hub().start(connection("a").requireLabel("age", "new")).join().orThrow();
-            awaitParked(joined, 1);
-            try (var _ = new FrozenTime()) {
-                refusedMember = old.id();
-                await().until(() -> joined.hub()
-                    .activeReplica("selective")
-                    .filter((claim) -> claim.member().value().equals(joined.id()))
-                    .isPresent());
-                assertThat(joined.get("/health/processHub").status()).isEqualTo(503);
-            }
-            Time.advance(Duration.ofSeconds(10));
-            await().until(() -> joined.get("/health/processHub").status() == 200);
-        }
     }
 
     @Test
@@ -192,39 +109,23 @@ class UpstreamOutageClusterTest {
     }
 
     @Test
-    void failuresOfAllReplicasAreShownAndAllAreRestarted() {
+    void replicasAreParkedAndRestartedTogether() {
         try (WebMember first = start(); WebMember second = start()) {
             awaitBoth(first, second);
             first.hub().start(connection("a").replicas(2)).join().orThrow();
-            outage.complete("refused");
-            await().until(() -> child(first).path("replicas")
-                .findValuesAsString("state")
-                .equals(List.of("FAILED", "FAILED")));
-            await().untilAsserted(() -> assertThat(child(first).path("failures").findValuesAsString("member"))
-                .containsOnly(first.id(), second.id()));
-            restoreUpstream();
-            assertThat(restartParked(first, "{}")).isEqualTo(1);
-            await().until(() -> child(first).path("replicas")
-                .findValuesAsString("state")
-                .equals(List.of("RUNNING", "RUNNING")));
-        }
-    }
-
-    @Test
-    void restartNamesTheMemberWhoseReplicaItRestarts() {
-        try (WebMember first = start(); WebMember second = start()) {
-            awaitBoth(first, second);
-            first.hub().start(connection("a").replicas(2)).join().orThrow();
+            String active = first.hub().activeReplica("a").orElseThrow().member().value();
             outage.complete("refused");
             await().until(() -> parked(first).size() == 2);
             restoreUpstream();
-            Set<String> named = new HashSet<>();
-            for (int remaining : List.of(1, 0)) {
-                String asked = first.post(HUB + "/restart", "{\"id\":\"a\"}").body().path("asked").asString();
-                assertThat(await().until(() -> parked(first), (members) -> members.size() == remaining))
-                    .doesNotContain(asked);
-                assertThat(named.add(asked)).isTrue();
-            }
+            assertThat(first.post(HUB + "/restart", "{\"id\":\"a\"}").body().path("asked").asString())
+                .isEqualTo(active);
+            await().until(() -> parked(first).isEmpty());
+            outage.complete("refused");
+            await().until(() -> parked(first).size() == 2);
+            assertThat(child(first).path("failures").findValuesAsString("member")).contains(active);
+            restoreUpstream();
+            assertThat(restartParked(first, "{}")).isEqualTo(1);
+            await().until(() -> parked(first).isEmpty());
         }
     }
 
@@ -268,18 +169,6 @@ class UpstreamOutageClusterTest {
             .toList();
     }
 
-    /** Start a child whose active replica runs on the member with the label "old". */
-    private static void startWithStandby(WebMember old, ChildSpec spec) {
-        String id = spec.key().value();
-        old.hub().start(spec.requireLabel("age", "old")).join().orThrow();
-        old.hub().update(spec.replicas(2)).join().orThrow();
-        await().until(() -> old.get(HUB + "/child?id=" + id)
-            .list("replicas")
-            .filter((replica) -> replica.path("runningSince").isString())
-            .count() == 2);
-        assertThat(old.hub().activeReplica(id).orElseThrow().member().value()).isEqualTo(old.id());
-    }
-
     private static void awaitParked(WebMember member, int count) {
         await().untilAsserted(() -> assertThat(member.get(HUB).body().at("/states/FAILED").asInt()).isEqualTo(count));
     }
@@ -295,12 +184,6 @@ class UpstreamOutageClusterTest {
 
         @Override
         public void run(ChildContext<Void> child) throws Exception {
-            while (child.key().value().equals("selective")) {
-                if (child.role() == Role.ACTIVE && child.member().value().equals(refusedMember)) {
-                    throw new IOException("refused");
-                }
-                Thread.sleep(10);
-            }
             CONNECTED.add(child.key().value());
             try {
                 throw new IOException(outage.get());

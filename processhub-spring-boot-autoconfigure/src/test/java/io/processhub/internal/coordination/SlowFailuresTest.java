@@ -70,13 +70,28 @@ class SlowFailuresTest {
 
     @Test
     void errorRemainsUntilTheChildHasOutlastedItsFailures() {
-        failAfter(60, 60);
+        failAfter(60, 60, 60);
         pass(2);
-        assertThat(error()).isEqualTo("Running again after repeated failures: boom");
+        assertThat(error()).isEqualTo("Failing repeatedly: boom");
         pass(117);
         assertThat(error()).isNotNull();
         pass(1);
         assertThat(error()).isNull();
+    }
+
+    @Test
+    void childThatKeepsFailingAfterHealthyRunsIsMarkedUntilItHasOutlastedThem() {
+        assertThat(failAfter(130, 130, 130)).containsOnly(100);
+        pass(259);
+        assertThat(error()).isEqualTo("Failing repeatedly: boom");
+        pass(1);
+        assertThat(error()).isNull();
+    }
+
+    @Test
+    void childThatFailsOnceAnHourIsNeverMarked() {
+        failAfter(3600, 3600, 3600, 3600);
+        assertThat(error()).isEqualTo("boom");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.processhub.internal.coordination;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
@@ -41,9 +42,8 @@ class StartLimitsTest {
     @BeforeEach
     void meetIssuer() {
         this.one.nodes(A, B);
-        this.one.receive(new Message.Hello(B, true, false, false, true,
-                new MemberProfile(Map.of(), null, true, Map.of("worker", Duration.ofSeconds(1)), null, true, true),
-                false));
+        this.one.receive(new Message.Hello(B, true, false, false, true, new MemberProfile(Map.of(), null, true,
+                Map.of("worker", Duration.ofSeconds(1)), null, true, true, Set.of()), false));
     }
 
     @Test
@@ -90,9 +90,11 @@ class StartLimitsTest {
     @Test
     void aLeavingIssuerIsReplaced() {
         assign(CHILD, null);
-        this.one.receive(new Message.Hello(B.withStatus(Member.Status.DRAINING), true, false, false, true,
-                new MemberProfile(Map.of(), null, true, Map.of("worker", Duration.ofSeconds(1)), null, true, true),
-                false));
+        this.one.receive(
+                new Message.Hello(
+                        B.withStatus(Member.Status.DRAINING), true, false, false, true, new MemberProfile(Map.of(),
+                                null, true, Map.of("worker", Duration.ofSeconds(1)), null, true, true, Set.of()),
+                        false));
         pass(1);
         assertThat(this.one.take(Effect.StartChild.class).size()
                 + this.one.sent(A, Message.StartPermitRequest.class).size())
@@ -110,7 +112,7 @@ class StartLimitsTest {
         CoordinatorHarness.ownedBy(A, 10, A, B, C).forEach((spec) -> assign(spec, null));
         this.one.nodes(C, A, B);
         this.one.receive(new Message.Hello(C, true, false, false, true,
-                new MemberProfile(Map.of(), null, true, Map.of(), null, true, true), false));
+                new MemberProfile(Map.of(), null, true, Map.of(), null, true, true, Set.of()), false));
         assertThat(permit(2)).hasSize(1);
         assertThat(this.one.endStopped()).hasSize(1);
     }
@@ -162,7 +164,7 @@ class StartLimitsTest {
         permit(1);
         this.one.nodes(C, A, B);
         this.one.receive(new Message.Hello(C, true, false, false, true,
-                new MemberProfile(Map.of(), null, true, Map.of(), null, true, true), false));
+                new MemberProfile(Map.of(), null, true, Map.of(), null, true, true, Set.of()), false));
         assertThat(this.one.take(Effect.StopChild.class)).as("before the move has a permit").isEmpty();
         permit(1);
         assertThat(this.one.endStopped()).hasSize(1);

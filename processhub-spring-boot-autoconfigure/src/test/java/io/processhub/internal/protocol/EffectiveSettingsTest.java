@@ -3,6 +3,7 @@ package io.processhub.internal.protocol;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.processhub.ChildSpec;
 import io.processhub.Member;
@@ -42,7 +43,7 @@ class EffectiveSettingsTest {
         MembershipView directory = this.member.membership();
         directory.nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(eldest.node(), A.node())), Instant.EPOCH);
         directory.introduce(eldest, Instant.EPOCH);
-        directory.profile(eldest.id(), new MemberProfile(settings, null, true, null, null, true, true));
+        directory.profile(eldest.id(), new MemberProfile(settings, null, true, null, null, true, true, Set.of()));
         this.effectiveSettings.membersChanged();
         return this.member.outbox()
             .take((rows) -> List.of())
@@ -76,7 +77,8 @@ class EffectiveSettingsTest {
                 ChildSpec.of("@schedule/job", "job", null),
                 EntityRanges.spec("wallet", EntityRanges.allOf("wallet").getFirst()));
         meet(B, Map.of());
-        this.member.membership().profile(B.id(), new MemberProfile(Map.of(), null, true, null, null, false, true));
+        this.member.membership()
+            .profile(B.id(), new MemberProfile(Map.of(), null, true, null, null, false, true, Set.of()));
         this.effectiveSettings.membersChanged();
         assertThat(specs).map((spec) -> this.effectiveSettings.copies(spec, 2)).containsExactly(2, 2, 1);
         this.member.membership().leave(B.id(), Instant.EPOCH);
@@ -96,8 +98,8 @@ class EffectiveSettingsTest {
         meet(B, Map.of());
         this.effectiveSettings.pauseMoves(true);
         assertThat(logged()).singleElement().asString().contains("Moves are paused");
-        assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), true, null, null, true, true)))
+        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true),
+                true, null, null, true, true, Set.of())))
             .isTrue();
         assertThat(this.effectiveSettings.areMovesPaused()).isTrue();
         assertThat(logged()).isEmpty();
@@ -107,10 +109,12 @@ class EffectiveSettingsTest {
     @Test
     void endedPauseIsNotLogged() {
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), true, null, null, true, true))).isTrue();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), true, null, null, true, true, Set.of())))
+            .isTrue();
         assertThat(logged()).isEmpty();
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), true, null, null, true, true))).isFalse();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), true, null, null, true, true, Set.of())))
+            .isFalse();
         assertThat(this.effectiveSettings.areMovesPaused()).isFalse();
     }
 

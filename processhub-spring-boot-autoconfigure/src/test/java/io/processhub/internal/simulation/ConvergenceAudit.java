@@ -21,6 +21,8 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.distribution.ReplicaNumbers;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 /**
  * Checks a cluster after it has settled: the running children, the registry map, the
  * members' views and the results returned to the client must all agree.
@@ -56,6 +58,11 @@ final class ConvergenceAudit {
             List<ChildRecord> rows = new ArrayList<>();
             node.view().forEach(rows::add);
             running.compare(ReplicaInventory.claims(rows), "view of " + node.name());
+            assertThat(node.running().keySet()).as("children that hang on " + node.name())
+                .noneMatch((key) -> node.children().find(key).isHanging());
+            if (this.setup.hasProbation() && !node.isProven()) {
+                throw new AssertionError(node.name() + " is healthy, but never becomes ready");
+            }
             Set<ChildKey> unused = new TreeSet<>(node.grants());
             unused.removeAll(node.running().keySet());
             if (!unused.isEmpty()) {

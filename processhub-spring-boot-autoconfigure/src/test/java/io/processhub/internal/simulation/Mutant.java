@@ -76,6 +76,12 @@ enum Mutant {
     /** The active role never moves to the first owner. */
     ROLE_NEVER_RETURNS(RunKind.PRESET, "RoleMoves", Change.NO, "preferredStandby"),
 
+    /** A child that sends no heartbeat keeps running. */
+    SILENCE_IGNORED(RunKind.PRESET, "HeartbeatTimer", Change.NO, "advance"),
+
+    /** A successor requests no children, and is ready without any. */
+    READY_WITHOUT_PROBES(RunKind.PRESET, "Probation", Change.NO, "requestProbes"),
+
     /** The arbiter replaces its record without checking the expected record number. */
     ARBITER_SKIPS_COMPARE(RunKind.WITH_ARBITER, "SimArbiter", Change.YES, "isCurrent"),
 

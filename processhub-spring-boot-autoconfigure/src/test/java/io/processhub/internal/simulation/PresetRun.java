@@ -3,6 +3,7 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -35,7 +36,7 @@ final class PresetRun {
 
         BOUNDED_LOAD, HOT_SWAP, HANDOVER, REPLICAS, START_LIMIT, RESTART_LIMIT, DIFFERENT_SETTINGS, PAUSES, CHANGES,
         STOPS, RESTARTS, OPERATORS, AWAITED_STARTS, FAILING_STARTS, SLOW_WORK, ARBITER_FAULTS, PARTIAL_PARTITIONS,
-        SLOW_MEMBERS, UPSTREAM_OUTAGE
+        SLOW_MEMBERS, UPSTREAM_OUTAGE, HANGING_CHILDREN, READINESS, DEPLOYMENT
 
     }
 
@@ -89,15 +90,67 @@ final class PresetRun {
                 case ARBITER_FAULTS -> run.faults().injectArbiterFaults();
                 case PARTIAL_PARTITIONS -> run.withPartialPartitions();
                 case SLOW_MEMBERS -> run.faults().injectSlowness();
+                case HANGING_CHILDREN -> run.withHangs();
+                case READINESS -> setup.useProbation();
+                case DEPLOYMENT -> setup.deploy("1");
                 case HOT_SWAP, HANDOVER, UPSTREAM_OUTAGE -> {
                 }
             }
         }
         run.play();
         table.audit();
+        if (has(Choice.DEPLOYMENT)) {
+            checkABrokenAndAHealthyRelease();
+        }
         if (has(Choice.UPSTREAM_OUTAGE)) {
             checkLimitsDuringAnOutage();
         }
+    }
+
+    private void checkABrokenAndAHealthyRelease() {
+        this.simulation.setup().calmChildren();
+        int children = countWorking();
+        SimNode broken = deploy("2");
+        if (has(Choice.HANGING_CHILDREN)) {
+            this.simulation.upstream().ignore(broken::equals);
+        }
+        else {
+            this.simulation.upstream().refuse(List.of(), broken::equals);
+        }
+        for (int i = 0; i < 25; i++) {
+            this.simulation.run(Duration.ofSeconds(1));
+            assertThat(broken.isProven() && children > 0).as("a broken release is ready").isFalse();
+        }
+        assertThat(countWorking()).as("working children of " + children).isGreaterThanOrEqualTo(children - 3);
+        broken.drain();
+        SimNode fixed = deploy("3");
+        for (int i = 0; i < 90 && (broken.isAlive() || !fixed.isProven()); i++) {
+            this.simulation.run(Duration.ofSeconds(1));
+        }
+        assertThat(fixed.isProven()).as("a healthy release is ready").isTrue();
+        this.simulation.run(Duration.ofSeconds(25));
+    }
+
+    private SimNode deploy(String version) {
+        this.simulation.setup().deploy(version);
+        this.simulation.setup().awaitApplications();
+        this.simulation.setup().useProbation();
+        SimNode node = this.simulation.join();
+        this.simulation.run(Duration.ofSeconds(2));
+        node.cordon(false);
+        return node;
+    }
+
+    private int countWorking() {
+        return (int) this.simulation.alive()
+            .stream()
+            .flatMap((node) -> node.active()
+                .keySet()
+                .stream()
+                .filter((_) -> !this.simulation.upstream().refuses(node))
+                .map(node.children()::find))
+            .filter((child) -> !child.isHanging())
+            .count();
     }
 
     /**

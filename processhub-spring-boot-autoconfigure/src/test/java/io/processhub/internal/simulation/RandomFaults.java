@@ -3,11 +3,11 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 
@@ -221,6 +221,12 @@ final class RandomFaults {
         List<ChildKey> keys = some();
         this.simulation.note("fail at " + node.name() + " " + keys);
         keys.forEach(node.children()::fail);
+    }
+
+    void hang(SimNode node) {
+        List<ChildKey> keys = some();
+        this.simulation.note("hang at " + node.name() + " " + keys);
+        keys.stream().map(node.children()::find).filter(Objects::nonNull).forEach(SimChild::hang);
     }
 
     void operate(SimNode node) {

@@ -35,6 +35,8 @@ final class RandomRun {
 
     private boolean restarts;
 
+    private boolean hangs;
+
     RandomRun(Simulation simulation) {
         this.simulation = simulation;
         this.random = simulation.scheduler().random();
@@ -85,6 +87,12 @@ final class RandomRun {
         this.restarts = true;
     }
 
+    /** Add children that hang, and heartbeats. */
+    void withHangs() {
+        this.hangs = true;
+        this.simulation.setup().useHeartbeats();
+    }
+
     void play() {
         boolean ownNumbers = this.simulation.setup().maxReplicas() > 1;
         this.simulation.formCluster(ownNumbers ? 3 + this.random.nextInt(3) : 1 + this.random.nextInt(5));
@@ -110,6 +118,9 @@ final class RandomRun {
             disturbReplicas();
             if (this.pauses) {
                 this.faults.pauseOrResume(this.faults.any(this.simulation.alive()));
+            }
+            if (this.hangs && this.random.nextInt(3) == 0) {
+                this.faults.hang(this.faults.any(this.simulation.alive()));
             }
             if (this.restarts && this.random.nextInt(3) == 0) {
                 this.faults.restartChildren(this.faults.any(this.simulation.alive()));

@@ -4,6 +4,7 @@ import io.processhub.ChildKey;
 import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.restart.HeartbeatTimer;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated child instance whose state is a counter. */
@@ -28,6 +29,12 @@ final class SimChild {
     private boolean retiring;
 
     private @Nullable SimEntity entity;
+
+    private @Nullable HeartbeatTimer heartbeats;
+
+    private boolean hanging;
+
+    private boolean timedOut;
 
     SimChild(Effect.StartChild start) {
         this.start = start;
@@ -69,7 +76,35 @@ final class SimChild {
         return this.claim;
     }
 
+    void sendHeartbeats(@Nullable HeartbeatTimer timer) {
+        this.heartbeats = timer;
+    }
+
+    @Nullable HeartbeatTimer heartbeats() {
+        return this.heartbeats;
+    }
+
+    /** Make an active replica wait for its upstream until it is interrupted. */
+    void hang() {
+        this.hanging = isActive();
+    }
+
+    boolean isHanging() {
+        return this.hanging;
+    }
+
+    void timeOut() {
+        this.timedOut = true;
+    }
+
+    boolean hasTimedOut() {
+        return this.timedOut;
+    }
+
     void follow(Claim claim) {
+        if (this.heartbeats != null && !isActive()) {
+            this.heartbeats.roleChanged();
+        }
         this.claim = claim;
         this.retiring = false;
     }
@@ -126,7 +161,7 @@ final class SimChild {
 
     /** Increment the counter if this instance is active. */
     void work() {
-        if (this.up && !this.stopping && isActive()) {
+        if (this.up && !this.stopping && !this.hanging && isActive()) {
             this.count++;
         }
     }

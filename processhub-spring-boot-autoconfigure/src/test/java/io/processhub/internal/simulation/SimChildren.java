@@ -14,11 +14,14 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.restart.HeartbeatTimer;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCopy;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Simulates the runtime that starts, runs and stops the children of one member. */
 final class SimChildren {
@@ -160,6 +163,7 @@ final class SimChildren {
             child.activate(new SimEntity(this.simulation, this.node, child));
         }
         else {
+            child.sendHeartbeats(this.simulation.setup().newHeartbeatTimer());
             this.scheduler.after(this.scheduler.millis(0, 50), () -> up(child));
         }
     }
@@ -173,7 +177,8 @@ final class SimChildren {
             if (hasState(child)) {
                 this.simulation.stateCheck().continued(child, this.node);
             }
-            this.node.signal(new CoordinatorInput.ChildUp(child.key(), child.startEpoch(), child.incarnation()));
+            this.node.signal(new CoordinatorInput.ChildUp(child.key(), child.startEpoch(), child.incarnation(),
+                    child.heartbeats() != null));
             if (child.isActive()) {
                 this.simulation.upstream().connect(this.node, child);
             }
@@ -214,15 +219,33 @@ final class SimChildren {
     }
 
     private void work(SimChild child) {
-        this.scheduler.after(this.scheduler.millis(20, 400), () -> {
+        Duration step = this.scheduler.millis(20, 400);
+        this.scheduler.after(step, () -> {
             if (isCurrent(child)) {
                 if (!this.node.isPaused()) {
                     child.work();
                     checkpoint(child);
+                    sendOrMissHeartbeat(child, step);
                 }
                 work(child);
             }
         });
+    }
+
+    private void sendOrMissHeartbeat(SimChild child, Duration step) {
+        HeartbeatTimer timer = child.heartbeats();
+        if (timer == null || !child.isActive() || !child.isUp() || child.isStopping() || child.hasTimedOut()
+                || !this.node.hasLease(child.key())) {
+            return;
+        }
+        if (!child.isHanging() && !this.simulation.upstream().refuses(this.node) && timer.beat(1)) {
+            this.node.signal(new CoordinatorInput.FirstHeartbeat(child.key(), child.startEpoch(), child.incarnation()));
+        }
+        if (timer.advance(step.toNanos())) {
+            assertThat(child.isHanging()).as("%s has timed out, and hangs", child).isTrue();
+            child.timeOut();
+            this.node.signal(new CoordinatorInput.ChildFenced(child.key(), child.startEpoch(), child.incarnation()));
+        }
     }
 
     /** Occasionally save a checkpoint, after a delay. */
@@ -321,7 +344,7 @@ final class SimChildren {
     /** Save a final checkpoint before the exit is reported. */
     private void end(SimChild child) {
         saveCheckpoint(child);
-        exit(child, new ExitReason.Stopped());
+        exit(child, child.hasTimedOut() ? new ExitReason.Failed("no heartbeat") : new ExitReason.Stopped());
     }
 
     /** Make a running child fail. */

@@ -40,11 +40,11 @@ final class SimHandover {
         }
         if (freeze.demotes()) {
             // A child that does not check its role again is ended after its grace period.
-            boolean checks = !this.simulation.setup().isChildDifficult(0.2);
+            boolean checks = !child.isHanging() && !this.simulation.setup().isChildDifficult(0.2);
             this.scheduler.after(checks ? this.scheduler.millis(0, 100) : Duration.ofSeconds(5), () -> {
                 if (!child.isStopping()) {
                     child.freeze();
-                    export(child, checks);
+                    export(child, checks && !child.isHanging());
                 }
             });
             return;

@@ -230,6 +230,11 @@ final class SimNode {
         return this.mapCalls.lostCalls();
     }
 
+    /** Return whether it has shown that it can do the work of the others. */
+    boolean isProven() {
+        return Set.of().equals(this.coordinator.unprovenTypes());
+    }
+
     boolean isCutOff() {
         return this.coordinator.isCutOff();
     }

@@ -20,6 +20,7 @@ import io.processhub.distribution.BoundedLoad;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.OwnerStrategies;
 import io.processhub.internal.protocol.SharedSettings;
+import io.processhub.internal.restart.HeartbeatTimer;
 import io.processhub.migration.ColdSwap;
 import io.processhub.redundancy.Singularity;
 import io.processhub.synchronization.PubSub;
@@ -44,6 +45,10 @@ final class SimSettings {
     private boolean differing;
 
     private boolean boundedLoad;
+
+    private boolean heartbeats;
+
+    private boolean probation;
 
     private Map<String, Duration> startIntervals = Map.of();
 
@@ -106,6 +111,24 @@ final class SimSettings {
     /** Give members one of two different ring sizes, depending on their name. */
     void useDifferentSettings() {
         this.differing = true;
+    }
+
+    /** Give ordinary children a heartbeat timeout of 3 s. */
+    void useHeartbeats() {
+        this.heartbeats = true;
+    }
+
+    @Nullable HeartbeatTimer newHeartbeatTimer() {
+        return this.heartbeats ? new HeartbeatTimer(Duration.ofSeconds(3)) : null;
+    }
+
+    /** Put the hub of new members in their readiness group. */
+    void useProbation() {
+        this.probation = true;
+    }
+
+    boolean hasProbation() {
+        return this.probation;
     }
 
     void useBoundedLoad() {

@@ -19,6 +19,8 @@ final class SimUpstream {
 
     private Predicate<SimNode> refused = (_) -> false;
 
+    private Predicate<SimNode> ignored = (_) -> false;
+
     SimUpstream(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
@@ -39,6 +41,15 @@ final class SimUpstream {
         }
     }
 
+    /** Let the connections of some members hang from now on. */
+    void ignore(Predicate<SimNode> members) {
+        this.ignored = members;
+    }
+
+    boolean refuses(SimNode node) {
+        return this.refused.test(node);
+    }
+
     void acceptAll() {
         this.refused = (_) -> false;
     }
@@ -46,6 +57,9 @@ final class SimUpstream {
     /** Record that a replica has begun to work in the active role. */
     void connect(SimNode node, SimChild child) {
         this.connections.add(new Connection(child.key(), this.scheduler.now()));
+        if (this.ignored.test(node)) {
+            child.hang();
+        }
         if (this.refused.test(node)) {
             this.scheduler.after(Duration.ofMillis(10), () -> {
                 if (!child.isStopping()) {

@@ -288,6 +288,9 @@ final class Simulation {
                     earlier.stream().filter(SimNode::hasCrashed).map(SimNode::id).toList()));
         }
         earlier.add(node);
+        if (this.setup.hasProbation()) {
+            node.signal(new CoordinatorInput.BeginProbation());
+        }
         if (this.setup.awaitsApplications()) {
             node.cordon(true);
         }
