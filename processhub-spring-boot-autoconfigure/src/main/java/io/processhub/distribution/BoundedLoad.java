@@ -75,7 +75,7 @@ public final class BoundedLoad implements DistributionStrategy {
      */
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
-        return assign(specs, specs, members, (_) -> copies, (key) -> List.of());
+        return assign(specs, specs, members, (_) -> copies, (key) -> List.of(), true);
     }
 
     @Override
@@ -84,16 +84,16 @@ public final class BoundedLoad implements DistributionStrategy {
         context.children().forEach((spec) -> all.put(spec.key(), spec));
         specs.forEach((spec) -> all.put(spec.key(), spec));
         return assign(specs, all.values(), context.members(), ReplicaNumbers.in(context),
-                Assignment.Holdings.in(context));
+                Assignment.Holdings.in(context), ReplicaNumbers.spreadsRoles(context));
     }
 
     private Map<ChildKey, List<Member>> assign(Collection<ChildSpec> specs, Collection<ChildSpec> all,
-            List<Member> members, ToIntFunction<ChildSpec> copies, Assignment.Holdings holdings) {
+            List<Member> members, ToIntFunction<ChildSpec> copies, Assignment.Holdings holdings, boolean spreadsRoles) {
         long replicas = all.stream().mapToLong((spec) -> Math.min(copies.applyAsInt(spec), members.size())).sum();
         Assignment assignment = new Assignment(this.rings.of(members),
                 new MemberCapacity(members, replicas, this.epsilon), copies);
         Map<ChildKey, List<Member>> assigned = assignment.of(all, holdings,
-                new MemberCapacity(members, all.size(), this.epsilon));
+                new MemberCapacity(members, spreadsRoles ? all.size() : Integer.MAX_VALUE, this.epsilon));
         Map<ChildKey, List<Member>> owners = LinkedHashMap.newLinkedHashMap(specs.size());
         specs.forEach((spec) -> owners.put(spec.key(), assigned.getOrDefault(spec.key(), List.of())));
         return owners;

@@ -17,7 +17,7 @@ import io.processhub.internal.distribution.ReplicaNumbers;
  * children than its delegate.
  */
 record AdjustedContext(DistributionContext context, List<Member> members, int copies, ToIntFunction<ChildSpec> numbers,
-        Predicate<ChildSpec> included) implements ReplicaNumbers {
+        Predicate<ChildSpec> included, boolean spreadsRoles) implements ReplicaNumbers {
 
     @Override
     public List<MemberId> holders(ChildKey key) {

@@ -78,7 +78,7 @@ public final class EffectiveSettings {
 
     /** Return the current distribution strategy, which selects {@link #copies} owners. */
     public DistributionStrategy distribution() {
-        return new ReplicaCountDistribution(this.strategies.distribution(), this::copies);
+        return new ReplicaCountDistribution(this.strategies.distribution(), this::copies, this.movesRoles);
     }
 
     /**

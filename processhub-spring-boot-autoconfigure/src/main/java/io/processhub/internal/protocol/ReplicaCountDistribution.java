@@ -21,9 +21,10 @@ import io.processhub.Member;
  *
  * @param strategy the delegate
  * @param copies returns a child's number, given the hub's
+ * @param spreadsRoles whether all members spread the active replicas
  */
-record ReplicaCountDistribution(DistributionStrategy strategy,
-        ToIntBiFunction<ChildSpec, Integer> copies) implements DelegatingDistribution {
+record ReplicaCountDistribution(DistributionStrategy strategy, ToIntBiFunction<ChildSpec, Integer> copies,
+        boolean spreadsRoles) implements DelegatingDistribution {
 
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
@@ -45,7 +46,8 @@ record ReplicaCountDistribution(DistributionStrategy strategy,
         Function<ChildSpec, Integer> numberOf = (spec) -> this.copies.applyAsInt(spec, context.copies());
         Map<ChildKey, T> results = LinkedHashMap.newLinkedHashMap(specs.size());
         specs.stream().collect(Collectors.groupingBy(numberOf)).forEach((number, group) -> {
-            var adjusted = new AdjustedContext(context, context.members(), number, numberOf::apply, (_) -> true);
+            var adjusted = new AdjustedContext(context, context.members(), number, numberOf::apply, (_) -> true,
+                    this.spreadsRoles);
             Map<ChildKey, T> found = call.apply(group, adjusted);
             // A strategy may also return other children, but with this group's number.
             for (ChildSpec spec : group) {
