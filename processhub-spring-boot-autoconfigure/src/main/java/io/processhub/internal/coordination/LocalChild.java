@@ -172,6 +172,10 @@ final class LocalChild {
         return this.startId;
     }
 
+    boolean isResumed() {
+        return this.resumed;
+    }
+
     ChildSpec spec() {
         return this.spec;
     }

@@ -268,7 +268,8 @@ final class StartRequestHandler {
             return false;
         }
         LocalChild child = this.children.get(order.spec.key());
-        if (order.unbuilt == null && child != null) {
+        // Another recipient of the request may have acknowledged a child that has run.
+        if (order.unbuilt == null && child != null && !child.isResumed()) {
             order.unbuilt = child.creationError();
         }
         if (order.unbuilt == null) {

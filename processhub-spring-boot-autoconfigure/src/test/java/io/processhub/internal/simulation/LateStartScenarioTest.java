@@ -1,6 +1,7 @@
 package io.processhub.internal.simulation;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -10,6 +11,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.Role;
+import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.partition.Divergence;
@@ -93,6 +95,27 @@ class LateStartScenarioTest {
         simulation.sides().heal();
         stage.advance(30_000);
         assertThat(simulation.alive()).allMatch((node) -> isGone(node, key));
+    }
+
+    /** The network delivers the request a second time, to the child's next holder. */
+    @Test
+    void repeatedStartDoesNotWithdrawAnAcknowledgedChildWhoseBeanFailsLater() {
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new Divergence());
+        Simulation simulation = stage.simulation();
+        ChildKey key = stage.child(stage.b(), stage.c());
+        List<Message> requests = new ArrayList<>();
+        stage.dropMessages((_, way) -> way.message() instanceof Message.StartChildren && !requests.add(way.message()));
+        simulation.client().awaitBuilt();
+        stage.run(key, stage.b());
+        stage.await("the acknowledgment", () -> simulation.client().completedCalls() == 1);
+
+        simulation.kill(stage.b());
+        stage.awaitActive(key, stage.c());
+        stage.c().signal(new CoordinatorInput.Received(requests.getFirst()));
+        stage.c().children().fail(key);
+
+        stage.advance(5000);
+        assertThat(stage.c().running()).containsKey(key);
     }
 
     /** Stopping the child after the partition would delete its state. */
