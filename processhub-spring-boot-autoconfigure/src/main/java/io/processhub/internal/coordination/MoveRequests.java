@@ -284,6 +284,14 @@ final class MoveRequests {
         }
     }
 
+    /**
+     * Return whether an active role stays here although another member is preferred.
+     * During a deployment, that member may run a broken release, or be about to leave.
+     */
+    boolean keepsRole(ChildKey key) {
+        return this.deploying || isPinned(key);
+    }
+
     /** Return whether a child is pinned to this member. */
     boolean isPinned(ChildKey key) {
         return this.pinned.contains(key);

@@ -79,7 +79,8 @@ record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migrati
             child.setCandidate(candidate);
             this.member.later(SETTLING_TIME, () -> this.member.work().soon(child.key()));
         }
-        boolean due = this.member.hasElapsed(SETTLING_TIME, candidate.since()) && !this.moveRequests.isPinned(row.key())
+        boolean due = this.member.hasElapsed(SETTLING_TIME, candidate.since())
+                && !this.moveRequests.keepsRole(row.key())
                 && this.member.membership().findUp(this.member.self()) != null;
         return (due || this.moveRequests.isMoving(row.key())) ? standby : null;
     }

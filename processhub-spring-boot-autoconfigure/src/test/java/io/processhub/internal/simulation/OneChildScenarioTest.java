@@ -203,6 +203,19 @@ class OneChildScenarioTest {
     }
 
     @Test
+    void roleDoesNotMoveToANewVersionUntilTheDeploymentHasEnded() {
+        this.simulation.setup().deploy("1", "worker");
+        start(2, 12, 3);
+        this.simulation.setup().deploy("2", "worker");
+
+        SimNode newer = this.simulation.join();
+        run(SETTLE.multipliedBy(2));
+
+        assertThat(newer.running()).hasSameSizeAs(this.specs);
+        assertThat(newer.active()).isEmpty();
+    }
+
+    @Test
     void roleThatHasMovedBecauseOfFailuresStaysUntilARebalance() {
         start(2, 12, 2);
         Map<ChildKey, SimNode> before = active();

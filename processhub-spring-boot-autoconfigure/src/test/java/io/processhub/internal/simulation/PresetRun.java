@@ -121,7 +121,9 @@ final class PresetRun {
             this.simulation.run(Duration.ofSeconds(1));
             assertThat(broken.isProven() && children > 0).as("a broken release is ready").isFalse();
         }
-        assertThat(countWorking()).as("working children of %d, with %s on the broken member", children, broken.children().replicas()).isGreaterThanOrEqualTo(children - 3);
+        assertThat(countWorking())
+            .as("working children of %d, with %s on the broken member", children, broken.children().replicas())
+            .isGreaterThanOrEqualTo(children - 3);
         broken.drain();
         SimNode fixed = deploy("3");
         for (int i = 0; i < 90 && (broken.isAlive() || !fixed.isProven()); i++) {
