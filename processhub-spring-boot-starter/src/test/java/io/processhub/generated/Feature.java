@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -15,6 +17,7 @@ import io.processhub.ErasureSelector;
 import io.processhub.HubMessage;
 import io.processhub.Member;
 import io.processhub.MessageSelector;
+import io.processhub.ProcessHubTemplate;
 import io.processhub.Role;
 import io.processhub.generated.Application.Request;
 import io.processhub.generated.Children.History;
@@ -74,7 +77,10 @@ enum Feature {
         }
     }),
 
-    /** The audit shows that the child's state keeps the work of all rounds. */
+    /**
+     * Each call meets a move of the active role. The audit shows that the child's state
+     * keeps the work of all rounds.
+     */
     REPLICAS((client, target) -> {
         Work work = client.work();
         String id = "replicated-" + target.id();
@@ -87,11 +93,13 @@ enum Feature {
             hub.update(spec).join().orThrow();
             return "";
         });
-        client.retry(Client.run(
-                (hub) -> hub
-                    .client(Children.ReplicatedApi.class, id,
-                            CallOptions.idempotent(work.id()).withTimeout(TestApplications.LONG))
-                    .perform(work)));
+        client.retry(Client.run((hub) -> {
+            CompletableFuture<?> move = moveRole(hub, id);
+            hub.client(Children.ReplicatedApi.class, id,
+                    CallOptions.idempotent(work.id()).withTimeout(TestApplications.LONG))
+                .perform(work);
+            move.join();
+        }));
         client.assertCommitted(work);
         if (client.rounds() % 2 == 1) {
             declarePause(client, id, replicas, true);
@@ -477,6 +485,19 @@ enum Feature {
                 2;
             default -> 1;
         };
+    }
+
+    /** Move the role to a standby. Any event or changed number may reject the move. */
+    private static CompletableFuture<?> moveRole(ProcessHubTemplate hub, String id) {
+        return CompletableFuture.allOf(hub.find(id)
+            .stream()
+            .flatMap((row) -> row.claims().stream())
+            .filter((claim) -> claim.role() == Role.PASSIVE)
+            .limit(1)
+            .map((standby) -> hub.move(id, standby.member())
+                .exceptionally((_) -> null)
+                .completeOnTimeout(null, 5, TimeUnit.SECONDS))
+            .toArray(CompletableFuture[]::new));
     }
 
     private static void declarePause(Client client, String id, int replicas, boolean paused) {
