@@ -1,22 +1,31 @@
 package io.processhub.redundancy;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
+import io.processhub.ChildLifecycle;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
+import io.processhub.Member;
+import io.processhub.MemberId;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.RestartPolicy;
 import io.processhub.Role;
 import io.processhub.RoleAware;
 import io.processhub.support.TestApplications;
@@ -27,7 +36,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -50,14 +63,20 @@ class RoleMovesClusterTest {
             "processhub.durability.initialize-schema=always", "processhub.redundancy.replication.signal=all");
 
     private static final List<Class<?>> SOURCES = List.of(TestApplications.Plain.class, TestApplications.Database.class,
-            Polling.class, Oblivious.class, Notified.class, Counter.class);
+            Polling.class, Oblivious.class, Notified.class, Counter.class, Returning.class, Joining.class,
+            Sectioned.class, Threaded.class, Ticking.class, Scheduling.class);
 
     private static List<ProcessHubTemplate> hubs;
 
     @BeforeAll
     static void startMembers() {
         hubs = List.of(startMember(), startMember());
-        await().until(() -> hubs.stream().allMatch((hub) -> hub.members().size() == 2 && hub.quorum().held()));
+        awaitMembers();
+    }
+
+    private static void awaitMembers() {
+        await().until(() -> hubs.stream()
+            .allMatch((hub) -> hub.members().stream().filter(Member::isUp).count() == 2 && hub.quorum().held()));
     }
 
     private static ProcessHubTemplate startMember() {
@@ -65,7 +84,7 @@ class RoleMovesClusterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = { Polling.class, Notified.class })
+    @ValueSource(classes = { Polling.class, Notified.class, Joining.class })
     void childThatObservesItsRoleDisconnectsBeforeItsStandbyConnects(Class<?> type) {
         String id = start(type.getSimpleName(), type);
 
@@ -89,6 +108,72 @@ class RoleMovesClusterTest {
         await().untilAsserted(() -> assertThat(events(id)).filteredOn("run"::equals).hasSize(3));
         await().untilAsserted(() -> assertThat(events(id)).filteredOn((event) -> !event.equals("run"))
             .containsExactly("open old", "close", "open old"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = { "PERMANENT", "TRANSIENT" })
+    void childThatReturnsWhenItLosesTheRoleHandsOverItsStateAndDoesNotComplete(RestartPolicy.Mode mode) {
+        String id = "returning-" + mode;
+        start(spec(id, Returning.class)
+            .restart(new RestartPolicy(mode, 5, Duration.ofMinutes(1), RestartPolicy.Backoff.DEFAULT)), 3);
+
+        moveRole(id);
+
+        await().untilAsserted(() -> assertThat(events(id)).filteredOn((event) -> !event.equals("run"))
+            .containsExactly("open 1", "close", "open 2"));
+    }
+
+    @Test
+    void childWhoseOwnThreadChecksTheRoleDisconnectsBeforeItsStandbyConnects() {
+        String id = start("threaded", Threaded.class);
+
+        moveRole(id);
+
+        await().untilAsserted(() -> assertThat(events(id)).filteredOn((event) -> !event.equals("run")).hasSize(3));
+        assertThat(events(id)).filteredOn((event) -> !event.equals("run")).containsExactly("open", "close", "open");
+    }
+
+    /** The move would time out long before the grace period ends. */
+    @Test
+    void childThatWaitsToBeginASectionMovesAtOnce() {
+        start(spec("sectioned", Sectioned.class).shutdown(Duration.ofHours(1)), 3);
+
+        moveRole("sectioned");
+
+        await().untilAsserted(() -> assertThat(events("sectioned")).filteredOn((event) -> !event.equals("run"))
+            .containsExactly("open", "close", "open"));
+    }
+
+    @Test
+    void drainEndsTheWaitForAChildThatNeverChecksItsRoleAgain() {
+        start(spec("drained", Oblivious.class).shutdown(Duration.ofHours(1)), 3);
+        MemberId active = hubs.getFirst().find("drained").orElseThrow().active().orElseThrow().member();
+        int index = hubs.getFirst().localMember().id().equals(active) ? 0 : 1;
+        ProcessHubTemplate hub = hubs.get(index);
+        CompletableFuture<Void> move = hub.move("drained", hubs.get(1 - index).localMember().id());
+        await().during(Duration.ofMillis(500)).until(() -> !move.isDone());
+
+        TestApplications.get(hub.drain());
+
+        TestApplications.get(hub.stopHub());
+        TestApplications.get(hub.startHub());
+        awaitMembers();
+        await().untilAsserted(() -> assertThat(events("drained")).filteredOn((event) -> !event.equals("run"))
+            .startsWith("open old", "close", "open old"));
+    }
+
+    @Test
+    void alarmsAndScheduledMethodsFollowTheRole() {
+        String id = start("ticking", Ticking.class);
+
+        for (int i = 0; i < 3; i++) {
+            MemberId active = moveRole(id);
+            await().until(() -> events(id).contains("tick " + active));
+            events(id).clear();
+            await().until(() -> events(id).size() >= 10 && events(id).contains("alarm " + active));
+            assertThat(events(id)).containsOnly("tick " + active, "alarm " + active);
+        }
+        assertThat(hubs.getFirst().find(id).orElseThrow().claims()).allMatch((claim) -> claim.incarnation() == 1);
     }
 
     @Test
@@ -132,21 +217,28 @@ class RoleMovesClusterTest {
     }
 
     private static String start(String id, Class<?> type) {
-        hubs.getFirst()
-            .start(ChildSpec.of(id, type.getAnnotation(HubProcess.class).value(), null)
-                .replicas(2)
-                .shutdown(Duration.ofSeconds(2)))
-            .join()
-            .orThrow();
-        await().until(() -> events(id).size() >= ((type == Counter.class) ? 2 : 3));
+        start(spec(id, type), (type == Counter.class) ? 2 : 3);
         return id;
     }
 
-    private static void moveRole(String id) {
+    private static ChildSpec spec(String id, Class<?> type) {
+        return ChildSpec.of(id, type.getAnnotation(HubProcess.class).value(), null)
+            .replicas(2)
+            .shutdown(Duration.ofSeconds(2));
+    }
+
+    private static void start(ChildSpec spec, int events) {
+        hubs.getFirst().start(spec).join().orThrow();
+        await().until(() -> events(spec.key().value()).size() >= events
+                && hubs.getFirst().find(spec.key().value()).orElseThrow().claims().size() == 2);
+    }
+
+    private static MemberId moveRole(String id) {
         ProcessHubTemplate hub = hubs.getFirst();
         List<Claim> claims = hub.find(id).orElseThrow().claims();
         Claim standby = claims.stream().filter((claim) -> claim.role() == Role.PASSIVE).findFirst().orElseThrow();
         TestApplications.get(hub.move(id, standby.member()));
+        return standby.member();
     }
 
     private static List<String> events(String id) {
@@ -201,6 +293,152 @@ class RoleMovesClusterTest {
                     child.sleep(Duration.ofMillis(50));
                 }
             }
+        }
+
+    }
+
+    /** Waits interruptibly while another thread closes its connection. */
+    @HubProcess("joining")
+    static class Joining implements ChildProcess<Void> {
+
+        @Override
+        public void run(ChildContext<Void> child) throws Exception {
+            events(child.key().value()).add("run");
+            while (child.isActive()) {
+                if (child.role() == Role.ACTIVE) {
+                    AutoCloseable connection = connect(child, "open");
+                    while (child.role() == Role.ACTIVE) {
+                        Thread.sleep(50);
+                    }
+                    try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
+                        var _ = executor.submit(() -> {
+                            connection.close();
+                            return null;
+                        });
+                    }
+                }
+                Thread.sleep(10);
+            }
+        }
+
+    }
+
+    @HubProcess("returning")
+    static class Returning implements ChildProcess<Void>, Handover<Integer> {
+
+        private final AtomicInteger connections = new AtomicInteger();
+
+        @Override
+        public void run(ChildContext<Void> child) throws Exception {
+            events(child.key().value()).add("run");
+            while (child.role() != Role.ACTIVE) {
+                child.sleep(Duration.ofMillis(10));
+            }
+            try (var _ = connect(child, "open " + this.connections.incrementAndGet())) {
+                while (child.role() == Role.ACTIVE) {
+                    child.sleep(Duration.ofMillis(50));
+                }
+            }
+        }
+
+        @Override
+        public Integer exportState() {
+            return this.connections.get();
+        }
+
+        @Override
+        public void importState(Integer state) {
+            this.connections.set(state);
+        }
+
+    }
+
+    /** Is always in a section, or about to begin one. */
+    @HubProcess("sectioned")
+    static class Sectioned implements ChildProcess<Void> {
+
+        @Override
+        public void run(ChildContext<Void> child) throws Exception {
+            events(child.key().value()).add("run");
+            while (child.role() != Role.ACTIVE) {
+                child.sleep(Duration.ofMillis(10));
+            }
+            try (var _ = connect(child, "open")) {
+                for (boolean active = true; active;) {
+                    try (var _ = child.deferMove()) {
+                        child.sleep(Duration.ofMillis(50));
+                        active = child.role() == Role.ACTIVE;
+                    }
+                }
+            }
+        }
+
+    }
+
+    /** Has no {@code run} method, and works on a thread that the hub does not know. */
+    @HubProcess("threaded")
+    static class Threaded implements CounterApi, ChildLifecycle {
+
+        private final Thread worker;
+
+        Threaded(ChildContext<Void> child) {
+            this.worker = Thread.ofVirtual().unstarted(() -> {
+                try {
+                    new Polling().run(child);
+                }
+                catch (Exception ex) {
+                    // The child is ending.
+                }
+            });
+        }
+
+        @Override
+        public int next() {
+            return 0;
+        }
+
+        @Override
+        public void onActivate() {
+            this.worker.start();
+        }
+
+        @Override
+        public void onDeactivate() throws InterruptedException {
+            this.worker.interrupt();
+            this.worker.join();
+        }
+
+    }
+
+    @EnableScheduling
+    static class Scheduling {
+
+    }
+
+    @HubProcess("ticking")
+    static class Ticking implements AlarmListener {
+
+        private static final AtomicBoolean ALARM_SET = new AtomicBoolean();
+
+        private final ChildContext<Void> child;
+
+        Ticking(ChildContext<Void> child) {
+            this.child = child;
+        }
+
+        @Scheduled(fixedDelay = 50)
+        void tick() {
+            events(this.child.key().value()).add("tick " + this.child.member());
+            assertThat(this.child.role()).isEqualTo(Role.ACTIVE);
+            if (!ALARM_SET.getAndSet(true)) {
+                this.child.setAlarm(Instant.now());
+            }
+        }
+
+        @Override
+        public void onAlarm() {
+            events(this.child.key().value()).add("alarm " + this.child.member());
+            this.child.setAlarm(Instant.now().plusMillis(100));
         }
 
     }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.Role;
-import io.processhub.RoleAware;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildTypes;
@@ -13,8 +12,10 @@ import io.processhub.internal.type.ChildTypes;
  * Turns a running active replica into a standby. The child keeps working until it has
  * seen its new role, and only then may another replica be promoted. A child that does not
  * check its role again would never stop working, so it has to end instead.
+ *
+ * @param possible whether it is still worth waiting for the child
  */
-record Demotion(Incarnation child, ExecutionState executionState, RoleNotifier roles) {
+record Demotion(Incarnation child, RoleNotifier roles, BooleanSupplier possible) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
@@ -25,8 +26,9 @@ record Demotion(Incarnation child, ExecutionState executionState, RoleNotifier r
      */
     boolean complete(ChildTypes.Instance instance) throws InterruptedException {
         IncarnationContext context = this.child.context();
-        if (instance.bean() instanceof RoleAware && this.roles.signals(Role.ACTIVE)
-                && !this.roles.signals(Role.PASSIVE)) {
+        // The hub cannot tell when the threads of a child without a run method are idle.
+        if (!this.roles.signals(Role.PASSIVE)
+                && (this.roles.signals(Role.ACTIVE) || !instance.hasRun() && context.hasReadRole())) {
             return false;
         }
         long deadline = Time.after(context.spec().shutdown());
@@ -38,10 +40,11 @@ record Demotion(Incarnation child, ExecutionState executionState, RoleNotifier r
         this.roles.add(Role.PASSIVE);
         ChildMailbox mailbox = this.child.mailbox();
         mailbox.close();
-        // The child may still be closing its connection or saving a checkpoint.
+        // The child may still be closing its connection or saving a checkpoint. Its
+        // thread also looks idle while it waits for another thread to do so.
         if (!await(() -> this.roles.isIdle() && !mailbox.isExecuting() && !this.child.work().continues(this.child.key())
-                && (!polls || ThreadActivity.of(this.child.thread()) == ThreadActivity.IDLE), deadline)
-                || !this.child.freezing().saveState()) {
+                && (!polls || context.hasLooped() && ThreadActivity.of(this.child.thread()) == ThreadActivity.IDLE),
+                deadline) || !this.child.freezing().saveState()) {
             return false;
         }
         this.child.claim().changeClaim(context.claim());
@@ -50,7 +53,7 @@ record Demotion(Incarnation child, ExecutionState executionState, RoleNotifier r
     }
 
     private boolean await(BooleanSupplier condition, long deadline) throws InterruptedException {
-        while (this.executionState.phase() == ExecutionState.Phase.RUNNING && !Time.hasPassed(deadline)) {
+        while (this.possible.getAsBoolean() && !Time.hasPassed(deadline)) {
             if (condition.getAsBoolean()) {
                 return true;
             }

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -491,9 +492,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     /** Try to continue as a standby, and return whether that has succeeded. Blocks. */
-    boolean demote() throws InterruptedException {
+    boolean demote(BooleanSupplier possible) throws InterruptedException {
         ChildTypes.Instance instance = this.initialized;
-        return instance != null && new Demotion(this, this.executionState, this.roles).complete(instance);
+        return instance != null && new Demotion(this, this.roles, possible).complete(instance);
     }
 
     void reopenMailbox(ChildTypes.Instance instance) {
@@ -728,6 +729,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * @return the exit reason, or {@code null} if the child resumes
      */
     private @Nullable ExitReason returned(@Nullable Throwable thrown) throws InterruptedException {
+        if (!hasActiveRole()) {
+            freezing().abortDemotion();
+        }
         Duration grace = this.executionState.timeLeft(this.context.spec().shutdown());
         this.executionState.returned();
         ExitReason reason = reason(thrown);

@@ -50,10 +50,14 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     private volatile boolean hasHandover;
 
+    /** Whether the child has read its role outside a call, in which it may act on it. */
     private volatile boolean hasReadRole;
 
     /** Whether the role becomes passive when the main thread next reads it. */
     private volatile boolean demoting;
+
+    /** Whether the main thread has been back in its loop since the latest demotion. */
+    private volatile boolean looped;
 
     /**
      * The spec from the registry, replaced by the customized spec once the bean exists.
@@ -136,8 +140,10 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     @Override
     public Role role() {
-        this.hasReadRole = true;
-        if (this.demoting && Thread.currentThread() == this.executionState.thread()) {
+        if (!ChildIdentity.isInCall()) {
+            this.hasReadRole = true;
+        }
+        if (markLooped() && this.demoting) {
             demote(false);
         }
         return this.claim.role();
@@ -149,6 +155,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
             if (role() == Role.ACTIVE) {
                 return;
             }
+            markLooped();
             awaitPromotion();
         }
         throw new InterruptedException("Child '" + key() + "' has to stop");
@@ -166,6 +173,19 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
         this.onHeartbeat.run();
     }
 
+    /** Return whether the current thread is the main thread. */
+    private boolean markLooped() {
+        boolean main = Thread.currentThread() == this.executionState.thread();
+        if (main) {
+            this.looped = true;
+        }
+        return main;
+    }
+
+    boolean hasLooped() {
+        return this.looped;
+    }
+
     boolean hasReadRole() {
         return this.hasReadRole;
     }
@@ -180,6 +200,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
      * @param onNextRead whether to wait until the main thread reads the role
      */
     void demote(boolean onNextRead) {
+        this.looped = false;
         this.demoting = onNextRead;
         if (!onNextRead) {
             this.claim = this.claim.with(Role.PASSIVE);
@@ -194,6 +215,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     @Override
     public boolean isActive() {
         this.onUse.run();
+        markLooped();
         return this.executionState.isActive();
     }
 
@@ -286,6 +308,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     @Override
     public void sleep(Duration duration) throws InterruptedException {
         this.onUse.run();
+        markLooped();
         this.executionState.sleep(duration);
     }
 

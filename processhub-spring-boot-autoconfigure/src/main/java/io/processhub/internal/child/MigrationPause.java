@@ -35,6 +35,8 @@ public final class MigrationPause {
 
     private volatile Effect.@Nullable FreezeChild request;
 
+    private volatile boolean returning;
+
     MigrationPause(Incarnation incarnation, ExecutionState executionState) {
         this.incarnation = incarnation;
         this.executionState = executionState;
@@ -83,9 +85,25 @@ public final class MigrationPause {
         }
     }
 
-    private void demote(Effect.FreezeChild freeze, Runnable frozen) {
+    /**
+     * Turn a demotion in progress into a pause. A child that returns from {@code run}
+     * because it has lost the role must hand over its state, and has not completed.
+     */
+    void abortDemotion() {
+        this.returning = true;
+        synchronized (this) {
+            this.returning = false;
+        }
+    }
+
+    private boolean mayDemote() {
+        return this.executionState.phase() == ExecutionState.Phase.RUNNING && !this.returning
+                && !this.incarnation.work().preventsDemotion();
+    }
+
+    private synchronized void demote(Effect.FreezeChild freeze, Runnable frozen) {
         try {
-            if (this.incarnation.demote()) {
+            if (this.incarnation.demote(this::mayDemote)) {
                 this.host.signal(new CoordinatorInput.ChildDemoted(freeze.key(), freeze.epoch(), freeze.incarnation()));
                 return;
             }

@@ -66,7 +66,7 @@ public final class ChildIdentity implements ThreadContext.Identity, ExecutionMon
         return (ChildIdentity) ThreadContext.current().identity();
     }
 
-    static boolean isInCall() {
+    public static boolean isInCall() {
         ChildIdentity current = current();
         return current != null && current.call != null;
     }
