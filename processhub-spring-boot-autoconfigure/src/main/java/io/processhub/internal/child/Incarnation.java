@@ -358,7 +358,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     void checkHeartbeat(long nanos) {
         if (this.heartbeats != null && !this.silent && hasActiveRole() && thread().getState() != Thread.State.NEW
                 && this.executionState.phase() == ExecutionState.Phase.RUNNING && !this.executionState.mayBeFenced()
-                && this.heartbeats.advance(nanos)) {
+                && !this.work.holdsSections() && this.heartbeats.advance(nanos)) {
             timeOut();
         }
     }
@@ -387,7 +387,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     private void onClaimApplied(Claim claim) {
         if (this.heartbeats != null && !hasActiveRole()) {
-            this.heartbeats.roleChanged();
+            this.heartbeats.restart();
         }
         if (this.context.changeClaim(claim)) {
             this.roles.add(claim.role());
@@ -744,6 +744,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             return reason;
         }
         this.lifecycleNotifier.resumed();
+        Optional.ofNullable(this.heartbeats).ifPresent(HeartbeatTimer::restart);
         this.mailbox = newMailbox();
         // Undo a demotion that has not completed.
         onClaimApplied(this.acting.current());

@@ -552,6 +552,15 @@ final class LocalChild {
                 && (needsHeartbeat() ? this.heartbeat : hasRunFor(WORKING_TIME, now));
     }
 
+    /**
+     * Return whether an incarnation that ends has worked. A permanent child may return
+     * after each round of its work, and counts as running well if a round is long enough.
+     */
+    boolean hasWorked(Instant now, ExitReason reason) {
+        return hasWorked(now) || RestartHistory.isDone(this.policy, reason)
+                || reason instanceof ExitReason.Completed && !this.sendsHeartbeats && hasRunFor(RECOVERY, now);
+    }
+
     private boolean hasRunFor(Duration time, Instant now) {
         return !runningSince(now).plus(time).isAfter(now);
     }

@@ -121,11 +121,22 @@ final class MoveRequests {
         return this.probes;
     }
 
-    /** Pin a child to this member, and request its move if it is active elsewhere. */
+    /**
+     * Request a child or pin it here, unless another member has requested it from here.
+     */
     void requestProbe(ChildRecord row) {
         this.probes.add(row.key());
         this.deployed.add(row.key());
-        row.active().ifPresent((claim) -> sendOrder(row.key(), claim, this.member.self()));
+        row.active()
+            .filter((_) -> !isMoving(row.key()))
+            .ifPresent((claim) -> sendOrder(row.key(), claim, this.member.self()));
+    }
+
+    /** Let a probe follow the distribution strategy again, except in a deployment. */
+    void endProbe(ChildKey key) {
+        if (this.probes.remove(key) && !this.deploying && this.pinned.remove(key)) {
+            this.children.reconsider(key);
+        }
     }
 
     private @Nullable String rejectionReason(CoordinatorInput.Move call, @Nullable ChildRecord row,
@@ -347,6 +358,9 @@ final class MoveRequests {
         if (row == null || row.isRemoved() || row.isPaused()) {
             this.pinned.remove(key);
         }
+        // An order that has been carried out must not apply again if the child returns.
+        this.orders.computeIfPresent(key,
+                (_, order) -> (row == null || isActiveOn(order.target(), row)) ? null : order);
         this.relocations.recordChanged(key, row);
         Map<Long, CoordinatorInput.Move> calls = this.pending.get(key);
         List<CoordinatorInput.Move> waiting = (calls == null) ? List.of() : List.copyOf(calls.values());

@@ -26,7 +26,6 @@ import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.registry.Registry;
-import io.processhub.restart.RestartHistory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,10 +91,11 @@ final class Probation {
         this.nextRequest = this.nextRequest.equals(Instant.MAX) ? Instant.MIN : this.nextRequest;
     }
 
-    /** Check periodically, until no type is unproven. */
+    /** Check until no type is unproven, and less often if readiness does not wait. */
     void scheduleCheck() {
         if (!Set.of().equals(this.unproven)) {
-            this.member.later(CHECK_INTERVAL, this::check);
+            boolean urgent = this.unproven == null || !this.nextRequest.equals(Instant.MAX);
+            this.member.later(urgent ? CHECK_INTERVAL : REQUEST_INTERVAL, this::check);
         }
     }
 
@@ -124,16 +124,14 @@ final class Probation {
     /** Count the work of an instance that ends between two checks. */
     void exiting(CoordinatorInput.ChildExited exit) {
         LocalChild child = this.children.find(exit.key(), exit.epoch(), exit.incarnation());
-        if (child != null
-                && (child.hasWorked(this.member.now()) || RestartHistory.isDone(child.policy(), exit.reason()))) {
+        if (child != null && child.hasWorked(this.member.now(), exit.reason())) {
             proven(child.spec().type());
         }
     }
 
     private void proven(String type) {
         this.settings.addWorkedTypes(Set.of(type));
-        Optional.ofNullable(this.candidates.remove(type))
-            .ifPresent((keys) -> keys.forEach(this.moves.probes()::remove));
+        Optional.ofNullable(this.candidates.remove(type)).ifPresent((keys) -> keys.forEach(this.moves::endProbe));
     }
 
     /**
@@ -187,8 +185,10 @@ final class Probation {
                     .stream()
                     .anyMatch((other) -> MoveRequests.isActiveOn(other.id(), row)
                             && other.application().isOutdatedBy(this.member.membership().self().application()));
+        // A probe that another successor has taken is replaced, so that they do not
+        // compete.
         List<ChildRecord> probes = Stream
-            .<Predicate<ChildRecord>>of((row) -> this.moves.probes().contains(row.key()),
+            .<Predicate<ChildRecord>>of((row) -> this.moves.probes().contains(row.key()) && row.active().isEmpty(),
                     (row) -> MoveRequests.isActiveOn(this.member.self(), row), owned.and(this::mayRequest),
                     inherited.and(this::mayRequest))
             .flatMap((preference) -> rows.stream().filter(preference))

@@ -153,7 +153,8 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
         return section::end;
     }
 
-    private boolean holdsSections() {
+    /** Return whether a thread that begins a section has to wait. */
+    public synchronized boolean holdsSections() {
         Wait current = this.wait;
         return this.member.isLeaving()
                 || current != null && (current.onEnded == null || holds(current, SECTION, false));

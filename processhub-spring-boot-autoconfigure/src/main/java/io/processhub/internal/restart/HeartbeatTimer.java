@@ -35,7 +35,8 @@ public final class HeartbeatTimer {
         return first;
     }
 
-    public void roleChanged() {
+    /** Begin a new period, because the replica has to connect again. */
+    public void restart() {
         this.reset = true;
         this.reported = false;
     }

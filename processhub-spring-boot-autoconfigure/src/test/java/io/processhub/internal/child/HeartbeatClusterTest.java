@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -127,6 +128,28 @@ class HeartbeatClusterTest {
     }
 
     @Tag("long")
+    @Test
+    void childThatADrainHoldsBeforeASectionDoesNotTimeOut(CapturedOutput output) {
+        try (TestApplications cluster = new TestApplications()) {
+            WebMember leaving = WebMember.startWith(Children.class, cluster, "feed.timeout=1s");
+            leaving.hub()
+                .startAll(IntStream.range(0, 30).mapToObj((i) -> ChildSpec.of("b" + i, Batches.class)).toList())
+                .join()
+                .orThrow();
+            WebMember staying = WebMember.startWith(Children.class, cluster, "feed.timeout=1s");
+            await().until(() -> leaving.hub().members().stream().filter(Member::isUp).count() == 2);
+
+            leaving.close();
+
+            await().until(() -> staying.hub()
+                .children()
+                .stream()
+                .allMatch((row) -> row.claimOf(new MemberId(staying.id())) != null));
+            assertThat(output).doesNotContain("no heartbeat");
+        }
+    }
+
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = { "feed", "timing-out", "relapsing" })
     void childThatKeepsFailingNeedsAttentionAlsoWhileItRuns(String type) {
@@ -221,7 +244,7 @@ class HeartbeatClusterTest {
         return first.get(HUB + "/child?id=" + id).body();
     }
 
-    @Import({ Feed.class, Stubborn.class, TimingOut.class, Relapsing.class, BrokenStandby.class })
+    @Import({ Feed.class, Stubborn.class, TimingOut.class, Relapsing.class, BrokenStandby.class, Batches.class })
     static class Children {
 
     }
@@ -245,6 +268,22 @@ class HeartbeatClusterTest {
             try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                     Socket socket = new Socket(server.getInetAddress(), server.getLocalPort())) {
                 throw new IOException("Received " + socket.getInputStream().read());
+            }
+        }
+
+    }
+
+    /** Its start limit lets a drain last longer than the timeout. */
+    @HubProcess(value = "batches", heartbeatTimeout = "1s", maxStartsPerSecond = "5")
+    static class Batches implements ChildProcess<Void> {
+
+        @Override
+        public void run(ChildContext<Void> child) throws Exception {
+            while (true) {
+                try (var _ = child.deferMove()) {
+                    child.heartbeat();
+                }
+                child.sleep(Duration.ofMillis(50));
             }
         }
 

@@ -103,7 +103,7 @@ final class SimChild {
 
     void follow(Claim claim) {
         if (this.heartbeats != null && !isActive()) {
-            this.heartbeats.roleChanged();
+            this.heartbeats.restart();
         }
         this.claim = claim;
         this.retiring = false;
