@@ -31,7 +31,7 @@ import org.springframework.stereotype.Component;
  * refresh if the application was not launched with Spring Boot's {@code run} method. They
  * leave the member when the context is closed, stopped or paused, and the hub starts
  * again with the context. A slow constructor, destroy method or {@link RoleAware#onRole}
- * is reported like a blocked call, but is not interrupted for being slow.
+ * is reported like a blocked call, but only a heartbeat timeout interrupts it.
  * <p>
  * Until children may start, a new member is {@code CORDONED} and receives none.
  * Application runners delay them by at most {@code processhub.startup-timeout}. The wait

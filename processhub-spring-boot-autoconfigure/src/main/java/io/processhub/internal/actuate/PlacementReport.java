@@ -138,7 +138,7 @@ final class PlacementReport {
             case STARTING -> "; its bean is being created.";
             case RESTARTING -> "; it is waiting to be restarted" + error + ".";
             case FAILED -> "; it is parked because it failed too often" + error + ". Restart it to try again.";
-            case STUCK -> "; it was asked to stop but is still running, and keeps its claim until it ends.";
+            case STUCK -> "; it was stopped or has missed its heartbeats, but keeps its claim until it ends.";
         };
     }
 

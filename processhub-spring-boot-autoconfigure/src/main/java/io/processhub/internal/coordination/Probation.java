@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -193,6 +194,7 @@ final class Probation {
                     inherited.and(this::mayRequest))
             .flatMap((preference) -> rows.stream().filter(preference))
             .distinct()
+            .sorted(Comparator.comparing((row) -> !this.moves.probes().contains(row.key())))
             .limit(PROBES)
             .toList();
         probes.forEach(this.moves::requestProbe);

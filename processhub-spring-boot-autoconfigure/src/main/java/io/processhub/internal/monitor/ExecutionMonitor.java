@@ -207,7 +207,7 @@ public final class ExecutionMonitor {
                 "the processhub endpoint shows the stacks")) {
             return;
         }
-        String next = (watch.restart == null) ? "The hub keeps waiting for it." : switch (this.settings.onBlocked()) {
+        String next = (watch.restart == null) ? "No call timeout applies to it." : switch (this.settings.onBlocked()) {
             case REPORT ->
                 "The hub keeps waiting; processhub.calls.on-blocked can interrupt the call or restart the " + "child.";
             case INTERRUPT -> "Interrupting the call (processhub.calls.on-blocked).";
