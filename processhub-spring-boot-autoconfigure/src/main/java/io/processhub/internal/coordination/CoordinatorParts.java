@@ -125,7 +125,7 @@ final class CoordinatorParts {
         this.lateStarts = new LateStarts(member, view, calls, settings.tombstoneRetention());
         this.starts = new StartRequests(member, this.registry, quorums, strategies, this.roles, this.lateStarts);
         this.startHandler = new StartRequestHandler(member, this.children, calls, this.quorum, strategies, this.roles,
-                times, this.registry.firstSync(), this.limits);
+                times, this.registry, this.limits);
         this.stops = new StopRequests(member, view, calls, this.quorum);
         this.pauses = new PauseRequests(member, view, calls, this.quorum);
         this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings,

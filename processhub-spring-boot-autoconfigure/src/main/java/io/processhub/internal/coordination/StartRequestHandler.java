@@ -32,7 +32,7 @@ import io.processhub.internal.protocol.Pauses;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.LeaseTimes;
 import io.processhub.internal.quorum.QuorumProtocol;
-import io.processhub.internal.registry.FirstSync;
+import io.processhub.internal.registry.Registry;
 import io.processhub.internal.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
@@ -70,15 +70,15 @@ final class StartRequestHandler {
 
     private final LeaseTimes times;
 
-    private final FirstSync firstSync;
+    private final Registry registry;
 
     private final StartLimits limits;
 
     private final Map<ChildKey, Deque<Order>> orders = new HashMap<>();
 
     StartRequestHandler(LocalMember member, LocalChildren children, MapCalls calls, QuorumProtocol quorum,
-            StrategyCalls strategies, Roles roles, LeaseTimes times, FirstSync firstSync, StartLimits limits) {
-        this.firstSync = firstSync;
+            StrategyCalls strategies, Roles roles, LeaseTimes times, Registry registry, StartLimits limits) {
+        this.registry = registry;
         this.limits = limits;
         this.member = member;
         this.children = children;
@@ -117,6 +117,13 @@ final class StartRequestHandler {
 
         private final boolean unlessStopped;
 
+        /**
+         * A stop after this time ends the request, if the child existed on its arrival.
+         * Another member may have responded meanwhile, for example while this one was
+         * frozen. The time allows for a difference between the clocks.
+         */
+        private final long stoppedAfter;
+
         private boolean confirmed;
 
         /**
@@ -139,7 +146,7 @@ final class StartRequestHandler {
         /** When to check again whether the child's previous start has ended. */
         private @Nullable Instant refreshAt;
 
-        Order(Message.StartChildren from, ChildSpec spec, Instant now) {
+        Order(Message.StartChildren from, ChildSpec spec, Instant now, boolean exists) {
             this.replyTo = from.replyTo();
             this.request = from.request();
             this.spec = spec;
@@ -150,6 +157,7 @@ final class StartRequestHandler {
             this.retriedUntil = now.plusMillis(from.timeoutMillis() / 2);
             this.awaitBuilt = from.awaitBuilt();
             this.unlessStopped = from.unlessStopped();
+            this.stoppedAfter = exists ? now.plusSeconds(1).toEpochMilli() : Long.MAX_VALUE;
         }
 
     }
@@ -206,7 +214,7 @@ final class StartRequestHandler {
 
     private void accept(Message.StartChildren message, ChildSpec spec) {
         this.orders.computeIfAbsent(spec.key(), (key) -> new ArrayDeque<>(1))
-            .add(new Order(message, spec, this.member.now()));
+            .add(new Order(message, spec, this.member.now(), this.registry.view().find(spec.key()).isPresent()));
         this.member.work().soon(spec.key());
     }
 
@@ -317,7 +325,8 @@ final class StartRequestHandler {
             fail(order, new ChildError.Refused(order.spec.key(), "the bean could not be created: " + order.unbuilt));
             return true;
         }
-        if (row != null && row.isRemoved() && (order.unlessStopped || row.startId() == order.request)) {
+        if (row != null && row.isRemoved()
+                && (order.unlessStopped || row.startId() == order.request || row.removedAt() > order.stoppedAfter)) {
             // The child has been stopped. Reject the request, which would undo that stop.
             fail(order, new ChildError.Refused(row.key(), Message.StartResponse.STOPPED));
             return true;
@@ -358,7 +367,7 @@ final class StartRequestHandler {
             this.calls.restore(row);
             return true;
         }
-        if (row == null && !this.firstSync.isComplete() && !this.quorum.voting().isRequired()
+        if (row == null && !this.registry.firstSync().isComplete() && !this.quorum.voting().isRequired()
                 && !ChildTraits.of(order.spec.key()).startsOnDemand()) {
             // The map may have lost the record, and a second start would replace the
             // state of the running child. With a quorum, the child's grant prevents that.

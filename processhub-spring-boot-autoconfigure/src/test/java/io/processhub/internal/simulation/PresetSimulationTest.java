@@ -7,6 +7,8 @@ import io.processhub.support.LongRun;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,6 +30,15 @@ class PresetSimulationTest {
         System.out.printf("Preset: %d runs, %d simulated hours, %d failures%n", Seeds.count(SEEDS),
                 seconds.sum() / 3600, failures.size());
         assertThat(failures).as("failed runs of " + Seeds.count(SEEDS)).isEmpty();
+    }
+
+    /** Fixed seeds, because only one run in thousands reaches each of these cases. */
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({ "413148, a frozen member holds a start while the child is stopped",
+            "203721, a probe returns to the member that received its move order",
+            "300352, the owners change while the moves of probes are slow" })
+    void invariantsHoldInRareCases(long seed, String description) {
+        assertThat(PresetRun.play(seed)).as("simulated seconds when " + description).isPositive();
     }
 
 }
