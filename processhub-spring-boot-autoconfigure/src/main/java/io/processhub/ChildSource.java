@@ -37,8 +37,9 @@ import java.util.stream.Stream;
  * <li>The poll took longer than {@code processhub.sources.interval}.</li>
  * </ul>
  * <p>
- * New and changed children are always applied at once. While a removal is delayed or a
- * source fails, the polling member logs a warning, publishes the event {@code
+ * New and changed children are always applied at once. While such a large or late removal
+ * is delayed or a source fails, the polling member logs a warning, publishes the event
+ * {@code
  * SourceDoubted}, and shows the reason in the health detail {@code sources}.
  *
  * <h2>A source that hangs</h2>

@@ -79,7 +79,9 @@ final class PlacementReport {
         else if (owners.isEmpty()) {
             sentences.add(explainNoOwner(row));
         }
-        row.claims().forEach((claim) -> sentences.add(explainPlacement(claim, owners) + explainState(claim)));
+        boolean hasStandby = row.claims().stream().anyMatch((claim) -> claim.role() == Role.PASSIVE);
+        row.claims()
+            .forEach((claim) -> sentences.add(explainPlacement(claim, owners, hasStandby) + explainState(claim)));
         if (row.claims().isEmpty()) {
             sentences.add("No member holds the child" + (owners.isEmpty() ? "." : ". It is assigned to " + names(owners)
                     + " by " + strategy() + " and starts there as soon as it is claimed."));
@@ -101,7 +103,7 @@ final class PlacementReport {
     }
 
     @SuppressWarnings("deprecation")
-    private String explainPlacement(Claim claim, List<MemberId> owners) {
+    private String explainPlacement(Claim claim, List<MemberId> owners, boolean hasStandby) {
         MemberId holder = claim.member();
         String here = ((claim.role() == Role.PASSIVE) ? "A standby is on " : "The child is on ") + holder;
         Member member = this.members.stream().filter((known) -> known.id().equals(holder)).findFirst().orElse(null);
@@ -109,6 +111,10 @@ final class PlacementReport {
             return "The holder " + holder + " is not visible to this member; "
                     + (owners.isEmpty() ? "the child is waiting for an owner"
                             : names(owners) + " will take the child over once the holder is confirmed to be down");
+        }
+        if (claim.role() == Role.ACTIVE && hasStandby && owners.indexOf(holder) > 0) {
+            return here + " although " + strategy() + " prefers " + owners.getFirst()
+                    + ". If the role has moved manually or after failures, it returns after a rebalance";
         }
         if (owners.contains(holder)) {
             return here + " because " + strategy() + " selects that member as its owner (members accepting children: "

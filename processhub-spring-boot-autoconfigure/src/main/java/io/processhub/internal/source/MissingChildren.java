@@ -69,11 +69,10 @@ final class MissingChildren {
     List<ChildKey> stoppable(List<ChildKey> missing, int total, boolean late, long nowNanos) {
         Map<ChildKey, Absence> before = this.absences;
         this.absences = new HashMap<>();
-        double share = this.settings.maxStoppedShare();
-        if (share == 0) {
+        if (this.settings.maxStoppedShare() == 0) {
             return List.of();
         }
-        if (!late && (total <= SMALL_SET || missing.size() <= share * total)) {
+        if (!late && !areTooMany(missing.size(), total)) {
             return missing;
         }
         for (ChildKey key : missing) {
@@ -84,6 +83,11 @@ final class MissingChildren {
             Absence absence = this.absences.get(key);
             return absence != null && nanosUntilConfirmed(absence, nowNanos) <= 0;
         }).toList();
+    }
+
+    /** Return whether so many children are missing that the result may be wrong. */
+    boolean areTooMany(int missing, int total) {
+        return total > SMALL_SET && missing > this.settings.maxStoppedShare() * total;
     }
 
     /**

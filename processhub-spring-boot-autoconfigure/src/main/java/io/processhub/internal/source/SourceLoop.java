@@ -315,7 +315,8 @@ final class SourceLoop {
         this.retyped.removeIf((key) -> this.hub.registry().find(key).isPresent());
         this.retyped.addAll(difference.retyped());
         List<ChildKey> gone = this.settings.keepRemoved().isZero()
-                ? stoppable(difference.removed(), before.size(), taken) : keep(difference.removed(), taken, errors);
+                ? stoppable(difference.removed(), before.size(), taken)
+                : keep(difference.removed(), before.size(), taken, errors);
         int stopped = stop(gone, errors) + stop(difference.retyped(), errors);
         int changed = update(difference.changed(), errors);
         List<ChildSpec> missing = new ArrayList<>();
@@ -404,9 +405,8 @@ final class SourceLoop {
     }
 
     /** Pause the missing children, and return those that have been kept long enough. */
-    private List<ChildKey> keep(List<ChildKey> gone, Duration taken, List<ChildError> errors)
+    private List<ChildKey> keep(List<ChildKey> gone, int all, Duration taken, List<ChildError> errors)
             throws InterruptedException {
-        resolved();
         // Another source may have adopted a child during the poll.
         MissingChildren.Kept kept = this.missing.keep(gone.stream()
             .flatMap((key) -> this.hub.registry().find(key).stream())
@@ -415,11 +415,16 @@ final class SourceLoop {
             .toList(), this.settings.clock().instant().minus(taken));
         int paused = update(kept.paused(), errors);
         kept.paused().forEach((spec) -> this.changedAt.putLast(spec.key(), Time.nanos()));
+        String reason = "they are paused, and keep their states for " + this.settings.keepRemoved().toSeconds()
+                + " s (processhub.sources.keep-removed)";
         if (paused > 0) {
-            log.info(
-                    "Source {} no longer returns {} children. They are paused, and keep their states for {} s"
-                            + " (processhub.sources.keep-removed).",
-                    this.name, paused, this.settings.keepRemoved().toSeconds());
+            log.info("Source {} no longer returns {} children; {}", this.name, paused, reason);
+        }
+        if (this.missing.areTooMany(gone.size() - kept.expired().size(), all)) {
+            reportProblem(all, gone.size() - kept.expired().size(), reason, null);
+        }
+        else {
+            resolved();
         }
         return kept.expired();
     }
@@ -451,7 +456,7 @@ final class SourceLoop {
                         this.name, all, failure);
             }
             else {
-                log.warn("Source {} no longer returns {} children, but they keep running for now: {}", this.name,
+                log.warn("Source {} no longer returns {} children, but they are not stopped yet: {}", this.name,
                         missing, reason);
             }
             this.events.accept(new ProcessHubEvent.SourceDoubted(this.name, all, missing, reason));

@@ -106,6 +106,7 @@ class HeartbeatClusterTest {
             .isPresent());
         assertThat(child("feed").path("failures").findValuesAsString("error")).hasSize(3)
             .allMatch((error) -> error.contains("no heartbeat"));
+        assertThat(child("feed").path("why").asString()).contains("prefers " + refused, "after a rebalance");
         assertThat(output).contains("Child feed is interrupted and counts as failed", "Feed.blockOnASocket");
     }
 

@@ -165,7 +165,7 @@ class ChildSourcesClusterTest {
         await().untilAsserted(() -> assertThat(children(cluster.hub())).hasSize(count));
     }
 
-    private static Map<String, Object> healthDetails(ClusterTestKit cluster) {
+    static Map<String, Object> healthDetails(ClusterTestKit cluster) {
         CompositeHealthContributor hubs = cluster.members()
             .getFirst()
             .context()

@@ -105,6 +105,25 @@ class KeptChildrenClusterTest {
     }
 
     @Test
+    void largeRemovalIsReportedUntilTheRowsReturn() {
+        try (ClusterTestKit cluster = start(1)) {
+            awaitRunning(30, 1);
+            ROWS.remove("row-0");
+            poll(cluster);
+            assertThat(ChildSourcesClusterTest.healthDetails(cluster)).doesNotContainKey("sources");
+
+            ROWS.clear();
+            poll(cluster);
+            assertThat(ChildSourcesClusterTest.healthDetails(cluster).get("sources")).asString()
+                .contains("30 children", "3600 s");
+
+            insert(30);
+            poll(cluster);
+            assertThat(ChildSourcesClusterTest.healthDetails(cluster)).doesNotContainKey("sources");
+        }
+    }
+
+    @Test
     void anotherSourceAdoptsAKeptChild() {
         try (ClusterTestKit cluster = start(1)) {
             awaitRunning(30, 1);
