@@ -23,21 +23,9 @@ import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import org.jspecify.annotations.Nullable;
 
 /** Discards messages, requests interrupts, and finds the attempts that they affect. */
-final class WithdrawalRows {
-
-    private final SqlExecutor executor;
-
-    private final MessageTable table;
-
-    private final InstantSource clock;
+record WithdrawalRows(SqlExecutor executor, MessageTable table, InstantSource clock) {
 
     private record QueuedRow(String id, @Nullable RowKind kind, long sequence) {
-    }
-
-    WithdrawalRows(SqlExecutor executor, MessageTable table, InstantSource clock) {
-        this.executor = executor;
-        this.table = table;
-        this.clock = clock;
     }
 
     boolean discard(StoredMessage message, long now) {
