@@ -32,6 +32,8 @@ kind: Deployment
 metadata: {name: feeds}
 spec:
   replicas: 3
+  strategy:
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}   # a broken release stops at its first member
   selector:
     matchLabels: {app: feeds}
   template:
