@@ -253,7 +253,7 @@ final class LocalChild {
         if (claim.role() == Role.ACTIVE && role() == Role.PASSIVE) {
             this.promotedAt = now;
             this.heartbeat = false;
-            this.error = FailureMark.isOn(claim.error()) ? claim.error() : this.error;
+            this.error = (claim.error() != null) ? claim.error() : this.error;
             this.overdue &= !this.promotionQueued;
             if (this.failures != null && this.failures.hasExpired(now)) {
                 this.failures = null;

@@ -12,7 +12,6 @@ import io.processhub.Role;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.MapCalls;
-import io.processhub.internal.restart.FailureMark;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +91,8 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
     }
 
     /**
-     * Promote a standby in place of a local replica that is no longer working.
+     * Promote a standby in place of a local replica that is no longer working. As in a
+     * move, the child keeps its error until it has recovered on the other member.
      * @param gone the members that lose their claims
      * @return whether the command was issued, which first requires a grant
      */
@@ -101,7 +101,7 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
         if (granted.isPresent()) {
             this.children.offer(row.key());
             this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), gone, heir.member(), granted.getAsLong(),
-                    FailureMark.isOn(held.error()) ? held.error() : Quarantine.markOf(held)));
+                    held.error()));
         }
         return granted.isPresent();
     }

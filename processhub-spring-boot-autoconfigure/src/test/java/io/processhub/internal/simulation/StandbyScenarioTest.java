@@ -116,6 +116,30 @@ class StandbyScenarioTest {
         assertThat(active()).containsOnlyKeys(RandomFaults.KEYS);
     }
 
+    /** A joining member would otherwise take the child for a working one. */
+    @Test
+    void childKeepsItsErrorUntilThePromotedStandbyHasRecovered() {
+        start((spec) -> spec.replicas(2));
+        SimNode leaving = this.nodes.getFirst();
+        Set<ChildKey> failed = activeOn(leaving).keySet();
+        failed.forEach(leaving.children()::fail);
+        this.simulation.run(Duration.ofMillis(500));
+
+        leaving.drain();
+
+        this.simulation.run(Duration.ofSeconds(1));
+        assertThat(failed).map(this::registeredActive).allSatisfy((claim) -> {
+            assertThat(claim.member()).isNotEqualTo(leaving.id());
+            assertThat(claim.error()).isNotNull();
+        });
+        this.simulation.run(SETTLE);
+        assertThat(failed).map(this::registeredActive).allMatch((claim) -> claim.error() == null);
+    }
+
+    private Claim registeredActive(ChildKey key) {
+        return this.nodes.getLast().view().get(key).active().orElseThrow();
+    }
+
     private void start(UnaryOperator<ChildSpec> options) {
         this.simulation.client().start(this.nodes.getFirst(), specs(options));
         this.simulation.run(SETTLE);
