@@ -36,7 +36,7 @@ final class Hosts implements AutoCloseable {
 
     static final Path DEPLOY = Path.of("..", "docs", "deploy").toAbsolutePath().normalize();
 
-    private static final int SERVER = 8;
+    static final int SERVER = 8;
 
     /** Patterns for the names of each registry's jars. */
     private static final Map<String, String> REGISTRIES = Map.of("eureka", "eureka", "consul", "consul", "zookeeper",
@@ -44,7 +44,7 @@ final class Hosts implements AutoCloseable {
 
     private final Net net = Net.createOrSkip(SERVER);
 
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private final Map<Integer, TestJvm> members = new HashMap<>();
 
@@ -104,12 +104,17 @@ final class Hosts implements AutoCloseable {
 
     /** Start a member through a command that executes the rest of its line. */
     TestJvm start(int host, List<String> launcher, List<String> properties) throws IOException {
-        TestJvm member = jvm(host, Feeds.class).prefix(launcher).start(properties.toArray(String[]::new));
+        return start(host, Feeds.class, launcher, properties);
+    }
+
+    synchronized TestJvm start(int host, Class<?> main, List<String> launcher, List<String> properties)
+            throws IOException {
+        TestJvm member = jvm(host, main).prefix(launcher).start(properties.toArray(String[]::new));
         this.members.put(host, member);
         return member;
     }
 
-    TestJvm member(int host) {
+    synchronized TestJvm member(int host) {
         return this.members.get(host);
     }
 
