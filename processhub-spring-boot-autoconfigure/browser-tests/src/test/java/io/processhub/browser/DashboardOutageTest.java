@@ -110,6 +110,33 @@ class DashboardOutageTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void pageOfAChildShowsItsLastHeartbeat() throws Exception {
+        try (Chromium browser = Chromium.start(); Shop shop = Shop.start(List.of(QuietFeed.class))) {
+            Instant before = Instant.now().minusMillis(1);
+            shop.hub().start(ChildSpec.of("acme", QuietFeed.class)).join().orThrow();
+            BrowserPage page = browser.page();
+            page.open(shop.url(Shop.PAGE + "#/child?id=acme"));
+            page.awaitText("#placement .heartbeat", "Last heartbeat");
+            assertThat(Instant.parse(page.evaluate("document.querySelector('.heartbeat time').dateTime").asString()))
+                .isBetween(before, Instant.now());
+            DashboardRepairTest.inspect(page, "heartbeat");
+            assertThat(page.problems()).isEmpty();
+        }
+    }
+
+    @HubProcess(value = "quiet-feed", heartbeatTimeout = "1h")
+    static class QuietFeed implements ChildProcess<Void> {
+
+        @Override
+        public void run(ChildContext<Void> child) throws InterruptedException {
+            child.heartbeat();
+            child.sleep(Duration.ofDays(1));
+        }
+
+    }
+
     static class Tenants {
 
         @Bean
