@@ -11,9 +11,12 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -39,6 +42,8 @@ final class RecordingUpstream implements AutoCloseable {
     final AtomicInteger refused = new AtomicInteger();
 
     private final Map<String, Connection> connections = new HashMap<>();
+
+    private final Set<Connection> silent = new HashSet<>();
 
     private final ServerSocketChannel server = ServerSocketChannel.open()
         .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1000);
@@ -101,6 +106,11 @@ final class RecordingUpstream implements AutoCloseable {
         this.connections.values().removeIf((it) -> !it.channel().isOpen());
     }
 
+    /** Stop sending on the current connections of these tenants, but keep them open. */
+    synchronized void silence(Collection<String> tenants) {
+        tenants.forEach((tenant) -> this.silent.add(this.connections.get(tenant)));
+    }
+
     private void acceptAll() {
         while (this.server.isOpen()) {
             try {
@@ -139,6 +149,9 @@ final class RecordingUpstream implements AutoCloseable {
 
     private synchronized void sendEvents() {
         Map.copyOf(this.connections).forEach((tenant, connection) -> {
+            if (this.silent.contains(connection)) {
+                return;
+            }
             long next = this.sent.getOrDefault(tenant, 0L) + 1;
             if (connection.send(next + "\n")) {
                 this.sent.put(tenant, next);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.example.tenants.EventClient;
@@ -65,14 +66,7 @@ class TutorialClusterTest {
                         "spring.main.web-application-type=none", "processhub.durability.initialize-schema=always",
                         "processhub.sources.interval=500ms",
                         "processhub.restart.backoff.max=" + LongRun.size(1, 30) + "s")) {
-            JdbcTemplate jdbc = applications.jdbc();
-            createTables(jdbc);
-            for (String name : List.of("a", "b", "c")) {
-                this.members.add(applications.start(
-                        List.of(TenantsApplication.class, TestApplications.Database.class, NamedClient.class),
-                        "test.member=" + name));
-            }
-            await().until(() -> hubs().allMatch((hub) -> hub.members().size() == 3 && hub.quorum().held()));
+            JdbcTemplate jdbc = startMembers(applications);
 
             jdbc.update(
                     "insert into tenant select 't' || n, ? || 't' || n, case n when 1 then 'wrong' else 'secret' end, n = 2 from generate_series(1, ?) n",
@@ -92,15 +86,60 @@ class TutorialClusterTest {
             upstream.refuse((_) -> false);
             awaitTraffic(upstream);
 
-            upstream.refuse((_) -> true);
-            assertThat(upstream.violations).isEmpty();
-            long sent = upstream.sent.values().stream().mapToLong(Long::longValue).sum();
-            await().untilAsserted(() -> assertThat(jdbc
-                .queryForMap("select count(*) as stored, count(distinct (tenant, number)) as different from event")
-                .values()).containsExactly(sent, sent));
-            System.out
-                .println(sent + " events, " + upstream.accepted + " connections, " + upstream.refused + " refusals");
+            assertEachEventIsStoredOnce(jdbc, upstream);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void silentConnectionsDeliverAgainAndNoOtherChildRestarts() throws IOException {
+        try (TestDatabase postgres = TestDatabase.postgres();
+                RecordingUpstream upstream = new RecordingUpstream(Duration.ofMillis(10L * TENANTS));
+                TestApplications applications = TestApplications.withPreset(postgres.url(),
+                        "spring.main.web-application-type=none", "processhub.durability.initialize-schema=always",
+                        "processhub.sources.interval=500ms")) {
+            JdbcTemplate jdbc = startMembers(applications);
+            jdbc.update(
+                    "insert into tenant select 't' || n, ? || 't' || n, 'secret', false from generate_series(1, ?) n",
+                    upstream.url(), TENANTS);
+            awaitTraffic(upstream);
+            List<String> silent = IntStream.rangeClosed(1, TENANTS / 10).mapToObj((i) -> "t" + i).toList();
+            int connections = upstream.accepted.get();
+
+            upstream.silence(silent);
+
+            awaitTraffic(upstream);
+            awaitTraffic(upstream);
+            assertThat(upstream.accepted).as("connections").hasValue(connections + silent.size());
+            assertThat(hubs().findFirst().orElseThrow().children())
+                .filteredOn((row) -> row.active().orElseThrow().incarnation() > 1)
+                .map((row) -> row.key().value())
+                .containsExactlyInAnyOrderElementsOf(silent);
+            assertEachEventIsStoredOnce(jdbc, upstream);
+        }
+    }
+
+    private JdbcTemplate startMembers(TestApplications applications) throws IOException {
+        JdbcTemplate jdbc = applications.jdbc();
+        createTables(jdbc);
+        for (String name : List.of("a", "b", "c")) {
+            this.members.add(applications.start(
+                    List.of(TenantsApplication.class, TestApplications.Database.class, NamedClient.class),
+                    "test.member=" + name));
+        }
+        await().until(() -> hubs().allMatch((hub) -> hub.members().size() == 3 && hub.quorum().held()));
+        return jdbc;
+    }
+
+    private static void assertEachEventIsStoredOnce(JdbcTemplate jdbc, RecordingUpstream upstream) {
+        upstream.refuse((_) -> true);
+        assertThat(upstream.violations).isEmpty();
+        long sent = upstream.sent.values().stream().mapToLong(Long::longValue).sum();
+        await().untilAsserted(() -> assertThat(
+                jdbc.queryForMap("select count(*) as stored, count(distinct (tenant, number)) as different from event")
+                    .values())
+            .containsExactly(sent, sent));
+        System.out.println(sent + " events, " + upstream.accepted + " connections, " + upstream.refused + " refusals");
     }
 
     private static void createTables(JdbcTemplate jdbc) throws IOException {
