@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.processhub.ChildRecord;
 import io.processhub.RestartPolicy;
 import io.processhub.internal.quorum.LoneVoterArbiter;
 import io.processhub.migration.ColdSwap;
@@ -163,6 +164,8 @@ final class PresetRun {
         SimUpstream upstream = this.simulation.upstream();
         upstream.takeConnections();
         this.simulation.starts().clear();
+        SimMap map = this.simulation.sides().first().map();
+        List<ChildRecord> before = List.copyOf(map.rows());
         upstream.refuse(this.simulation.alive(), (_) -> true);
         this.simulation.run(Duration.ofSeconds(30));
         if (has(Choice.START_LIMIT)) {
@@ -171,9 +174,15 @@ final class PresetRun {
                 .isLessThanOrEqualTo(STARTS_PER_SECOND + 2);
         }
         if (this.simulation.setup().restartPolicy().equals(LIMITED)) {
-            assertThat(upstream.takeConnections().stream().collect(Collectors.groupingBy(SimUpstream.Connection::key)))
-                .allSatisfy((key, restarts) -> assertThat(restarts).as("restarts of " + key)
-                    .hasSizeLessThanOrEqualTo(LIMITED.maxRestarts()));
+            var connections = upstream.takeConnections()
+                .stream()
+                .collect(Collectors.groupingBy(SimUpstream.Connection::key));
+            // A move gives a child a new series of restarts.
+            before.stream()
+                .filter((row) -> row.claims().size() == 1 && map.row(row.key()).epoch() != row.epoch())
+                .forEach((row) -> connections.remove(row.key()));
+            assertThat(connections).allSatisfy((key, restarts) -> assertThat(restarts).as("restarts of " + key)
+                .hasSizeLessThanOrEqualTo(LIMITED.maxRestarts()));
         }
     }
 
