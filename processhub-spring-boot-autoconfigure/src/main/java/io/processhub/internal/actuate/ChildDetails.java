@@ -16,8 +16,6 @@ import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.EntityKeys;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.actuate.endpoint.OperationResponseBody;
-
 /**
  * The endpoint's detailed description of one child.
  *
@@ -37,7 +35,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 public record ChildDetails(String id, String type, String state, @Nullable Object args, Collection<String> tags,
         Map<String, Object> metadata, @Nullable Restart restart, String shutdown, long epoch,
         List<ChildPage.Replica> replicas, List<String> owners, String why, List<BlockedCode> blocked,
-        List<ChildHistories.Failure> failures, @Nullable String source) implements OperationResponseBody {
+        List<ChildHistories.Failure> failures, @Nullable String source) {
 
     private static final int MAX_STACKS = 10;
 

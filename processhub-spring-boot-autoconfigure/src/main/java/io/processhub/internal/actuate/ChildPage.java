@@ -20,8 +20,6 @@ import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.restart.FailureMark;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.actuate.endpoint.OperationResponseBody;
-
 /**
  * A page of children, sorted by ID.
  *
@@ -29,7 +27,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * @param next the value of {@code after} for the next page, or {@code null} on the last
  * page
  */
-public record ChildPage(List<Row> children, @Nullable String next) implements OperationResponseBody {
+public record ChildPage(List<Row> children, @Nullable String next) {
 
     /**
      * A summary of one child.

@@ -8,8 +8,6 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubException;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.actuate.endpoint.OperationResponseBody;
-
 /**
  * The endpoint's description of how a child ended.
  *
@@ -17,7 +15,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * @see ChildEnding
  */
 public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @Nullable String error,
-        @Nullable String by, String at, @Nullable String member) implements OperationResponseBody {
+        @Nullable String by, String at, @Nullable String member) {
 
     private static EndedChild of(ChildEnding ending) {
         MemberId member = ending.member();

@@ -1,11 +1,13 @@
 package io.processhub.internal.actuate;
 
-import java.util.Map;
 import java.util.function.Supplier;
 
+import com.fasterxml.jackson.annotation.JsonRawValue;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.processhub.ProcessHubException;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
@@ -22,16 +24,25 @@ public final class EndpointResponses {
     }
 
     /**
+     * A body in its final form. The application's mapper may rename its fields, and
+     * Actuator's mapper omits null values, which scripts read.
+     */
+    public record Written(@JsonValue @JsonRawValue String json) implements OperationResponseBody {
+
+        static Object of(Object body) {
+            return (body instanceof OperationResponseBody) ? body
+                    : new Written(JsonMapper.shared().writeValueAsString(body));
+        }
+
+    }
+
+    /**
      * Return a response with the supplied body, or with a {@link Problem} if the supplier
-     * rejects the request. The body must be a map or an {@link OperationResponseBody},
-     * because Actuator writes any other with the application's JSON settings.
+     * rejects the request.
      */
     public static WebEndpointResponse<Object> of(int status, Supplier<Object> body) {
         try {
-            Object result = body.get();
-            return new WebEndpointResponse<>(
-                    (result instanceof Map<?, ?> map) ? OperationResponseBody.of(map) : (OperationResponseBody) result,
-                    status);
+            return new WebEndpointResponse<>(Written.of(body.get()), status);
         }
         catch (RejectedRequestException ex) {
             return problem(ex.status(), ex, ex.ended());
@@ -47,7 +58,7 @@ public final class EndpointResponses {
     private static WebEndpointResponse<Object> problem(int status, RuntimeException reason,
             @Nullable EndedChild ended) {
         Problem problem = new Problem(title(status), status, String.valueOf(reason.getMessage()), ended);
-        return new WebEndpointResponse<>(problem, status, PROBLEM);
+        return new WebEndpointResponse<>(Written.of(problem), status, PROBLEM);
     }
 
     private static String title(int status) {

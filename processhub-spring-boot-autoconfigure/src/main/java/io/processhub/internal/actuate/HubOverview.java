@@ -29,7 +29,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  */
 public record HubOverview(String id, boolean alive, String localMember, int members, int children,
         Map<String, Integer> states, Quorum quorum, Map<String, String> strategies, String expectedFailover,
-        List<BlockedCode> blocked) implements OperationResponseBody {
+        List<BlockedCode> blocked) {
 
     private static final int MAX_STACKS = 10;
 
@@ -56,7 +56,7 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
     }
 
     /** The members of a hub, oldest first. */
-    public record Members(List<MemberRow> members) implements OperationResponseBody {
+    public record Members(List<MemberRow> members) {
     }
 
     /**
@@ -64,7 +64,7 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
      *
      * @param distribution the name of the distribution strategy
      */
-    public record Ring(String distribution, List<Place> members) implements OperationResponseBody {
+    public record Ring(String distribution, List<Place> members) {
     }
 
     /**

@@ -8,7 +8,6 @@ import io.processhub.ProcessHubEvent.ChildMoved;
 import io.processhub.ProcessHubEvent.MoveReason;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.util.StringUtils;
 
 /**
@@ -18,7 +17,7 @@ import org.springframework.util.StringUtils;
  * @param rangeMove the last move of the requested entity's range, as its holder reports
  * it
  */
-public record MovePage(String migration, List<Move> moves, @Nullable Move rangeMove) implements OperationResponseBody {
+public record MovePage(String migration, List<Move> moves, @Nullable Move rangeMove) {
 
     /**
      * One move of a child.

@@ -8,8 +8,6 @@ import io.processhub.MemberId;
 import io.processhub.Plan;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.actuate.endpoint.OperationResponseBody;
-
 /**
  * A page of the moves that a membership or weight change would cause.
  *
@@ -22,7 +20,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * page
  */
 public record PlanPage(int children, int moving, Map<String, Integer> gains, Map<String, Integer> losses,
-        List<Move> moves, @Nullable String next) implements OperationResponseBody {
+        List<Move> moves, @Nullable String next) {
 
     /** A child that would move. */
     public record Move(String id, List<String> from, List<String> to) {
