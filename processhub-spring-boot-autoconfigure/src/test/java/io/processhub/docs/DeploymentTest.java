@@ -34,6 +34,7 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Checks that the files in {@code docs/deploy} are consistent and that the hub accepts
@@ -109,7 +110,7 @@ class DeploymentTest {
             assertThat(status(requests + this.pod.at("/containers/0/livenessProbe/httpGet/path").asString(), null))
                 .isEqualTo(200);
             String ready = requests + this.pod.at("/containers/0/readinessProbe/httpGet/path").asString();
-            assertThat(status(ready, null)).isEqualTo(200);
+            await().until(() -> status(ready, null) == 200);
             assertThat(documentedCommands()).isNotEmpty()
                 .allSatisfy((path) -> assertThat(status(management + path, null)).as(path).isEqualTo(200));
             assertThat(status(management + "/actuator/processhub/default/reset-cluster-size", "{\"members\": 1}"))
