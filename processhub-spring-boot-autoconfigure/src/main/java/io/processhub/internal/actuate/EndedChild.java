@@ -1,5 +1,6 @@
 package io.processhub.internal.actuate;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.processhub.ChildEnding;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param at the time, in ISO-8601 format
  * @see ChildEnding
  */
+@JsonInclude(JsonInclude.Include.ALWAYS)
 public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @Nullable String error,
         @Nullable String by, String at, @Nullable String member) {
 

@@ -1,5 +1,7 @@
 package io.processhub.internal.actuate;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 
 import com.fasterxml.jackson.annotation.JsonRawValue;
@@ -30,8 +32,24 @@ public final class EndpointResponses {
     public record Written(@JsonValue @JsonRawValue String json) implements OperationResponseBody {
 
         static Object of(Object body) {
-            return (body instanceof OperationResponseBody) ? body
-                    : new Written(JsonMapper.shared().writeValueAsString(body));
+            return (body instanceof OperationResponseBody) ? body : (body instanceof Map<?, ?> map)
+                    ? new WrittenMap(map) : new Written(JsonMapper.shared().writeValueAsString(body));
+        }
+
+    }
+
+    /** Like {@link Written}, for callers of the endpoint that read the entries. */
+    @SuppressWarnings("serial")
+    public static final class WrittenMap extends LinkedHashMap<Object, Object> implements OperationResponseBody {
+
+        WrittenMap(Map<?, ?> entries) {
+            super(entries);
+        }
+
+        @JsonValue
+        @JsonRawValue
+        public String json() {
+            return JsonMapper.shared().writeValueAsString(new LinkedHashMap<>(this));
         }
 
     }
@@ -58,7 +76,7 @@ public final class EndpointResponses {
     private static WebEndpointResponse<Object> problem(int status, RuntimeException reason,
             @Nullable EndedChild ended) {
         Problem problem = new Problem(title(status), status, String.valueOf(reason.getMessage()), ended);
-        return new WebEndpointResponse<>(Written.of(problem), status, PROBLEM);
+        return new WebEndpointResponse<>(problem, status, PROBLEM);
     }
 
     private static String title(int status) {
