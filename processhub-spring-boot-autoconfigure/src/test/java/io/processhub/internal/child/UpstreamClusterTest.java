@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
+import io.processhub.Claim;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.PlainApplication;
@@ -64,9 +65,10 @@ class UpstreamClusterTest {
             .properties(properties)
             .start(1)) {
             cluster.hub().start(ChildSpec.of("feed", SlowFeed.class, timeout)).join().orThrow();
-            Health health = await().pollInterval(Duration.ofMillis(10))
-                .until(() -> TestApplications.health(cluster.members().getFirst().context()),
-                        (found) -> String.valueOf(found.getDetails().get("restarting")).contains("Running again"));
+            await().pollInterval(Duration.ofMillis(10))
+                .until(() -> attempts.size() == 3
+                        && cluster.hub().activeReplica("feed").orElseThrow().state() == Claim.State.RUNNING);
+            Health health = TestApplications.health(cluster.members().getFirst().context());
             assertThat(health.getDetails().get("restarting")).asString().contains("[feed]", "504");
             assertThat(health.getStatus()).isEqualTo(Status.UP);
             assertThat(attempts.get(2) - attempts.get(1)).isGreaterThanOrEqualTo(timeout + 500);
