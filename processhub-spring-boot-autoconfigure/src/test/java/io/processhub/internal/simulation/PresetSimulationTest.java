@@ -36,7 +36,8 @@ class PresetSimulationTest {
     @ParameterizedTest(name = "{1}")
     @CsvSource({ "413148, a frozen member holds a start while the child is stopped",
             "203721, a probe returns to the member that received its move order",
-            "300352, the owners change while the moves of probes are slow" })
+            "300352, the owners change while the moves of probes are slow",
+            "504259, a probe arrives after its member has become ready" })
     void invariantsHoldInRareCases(long seed, String description) {
         assertThat(PresetRun.play(seed)).as("simulated seconds when " + description).isPositive();
     }

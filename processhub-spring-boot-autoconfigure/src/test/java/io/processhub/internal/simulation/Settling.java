@@ -216,10 +216,11 @@ final class Settling {
             .anyMatch((claim) -> QuarantineMark.of(claim.error()) != null);
     }
 
+    /** The move of a probe can be pending although every child is on its owner. */
     private boolean hasConverged() {
         try {
             this.audit.compareAll();
-            return true;
+            return !this.setup.hasProbation() || this.simulation.alive().stream().noneMatch(SimNode::isRedistributing);
         }
         catch (AssertionError ex) {
             return false;

@@ -235,6 +235,10 @@ final class SimNode {
         return Set.of().equals(this.coordinator.unprovenTypes());
     }
 
+    boolean isRedistributing() {
+        return this.coordinator.isRedistributing();
+    }
+
     boolean isCutOff() {
         return this.coordinator.isCutOff();
     }
