@@ -21,6 +21,9 @@ import static java.nio.file.StandardOpenOption.WRITE;
  */
 public final class PreviousRelease {
 
+    /** The latest release, whose members must work beside those of this version. */
+    public static final String COMMIT = "72989c54";
+
     private static final String SCRIPT = """
             rm -rf "$1/source" && mkdir -p "$1/source"
             git -C .. archive -o "$1/source.tar" "$2"

@@ -62,8 +62,8 @@ import org.springframework.transaction.support.TransactionTemplate;
         DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
         JdbcTemplateAutoConfiguration.class, TransactionAutoConfiguration.class, HibernateJpaAutoConfiguration.class })
 @Import({ Worker.class, Children.PlainAccount.class, Children.TransactionalAccount.class, Children.Job.class,
-        Children.Replicated.class, Children.Hanging.class, Children.OutlastingReceiver.class, Children.Streaming.class,
-        Children.CrowdReceiver.class, Children.GroupedReceiver.class })
+        Children.Replicated.class, Children.Connection.class, Children.Hanging.class, Children.OutlastingReceiver.class,
+        Children.Streaming.class, Children.CrowdReceiver.class, Children.GroupedReceiver.class })
 class Application {
 
     /** Code that runs on a member. It is serialized if that is another JVM. */

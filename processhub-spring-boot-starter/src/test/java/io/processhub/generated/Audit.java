@@ -262,7 +262,10 @@ final class Audit {
     private boolean isExpected(String report) {
         boolean compensated = this.plan.has(Feature.COMPENSATED_MESSAGES) && report.contains("RefusedException")
                 && (report.contains("has sent its onFailure message") || report.contains("have been compensated"));
-        return compensated || report.contains(Work.FAILURE) || report.startsWith("ChildRestarted")
+        // The feature itself counts the restarts.
+        boolean silent = report.contains(Feature.HEARTBEATS + "-")
+                && (report.startsWith("ChildRestarted") || report.contains("has sent no heartbeat"));
+        return compensated || silent || report.contains(Work.FAILURE) || report.startsWith("ChildRestarted")
                 && report.contains(Feature.RUN_METHODS + "-" + Behavior.THROWING);
     }
 

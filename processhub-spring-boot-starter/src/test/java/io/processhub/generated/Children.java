@@ -383,6 +383,34 @@ final class Children {
 
     }
 
+    @HubProcess(value = "connection", heartbeatTimeout = "${test.heartbeat-timeout}")
+    record Connection(State<History> state, Worker worker) implements ChildProcess<Work> {
+
+        @Override
+        public void run(ChildContext<Work> child) throws Exception {
+            Work work = child.args();
+            child.awaitActiveRole();
+            if (this.worker.journal().find(Kind.POSTPONED, work.id()).isEmpty()) {
+                this.worker.journal().add(Kind.POSTPONED, work.id(), "hangs");
+                Thread.sleep(Duration.ofDays(1));
+            }
+            Thread.startVirtualThread(() -> {
+                while (child.isActive()) {
+                    child.heartbeat();
+                    Worker.waitIf(true, Duration.ofMillis(100));
+                }
+            });
+            try (var _ = child.deferMove()) {
+                if (!this.state.isPresent()) {
+                    this.worker.performInOwnTransaction(work, "run",
+                            () -> this.state.update(History.NONE, (old) -> old.with(work)));
+                }
+            }
+            child.sleep(Duration.ofDays(1));
+        }
+
+    }
+
     public interface ReplicatedApi {
 
         void perform(Work work);

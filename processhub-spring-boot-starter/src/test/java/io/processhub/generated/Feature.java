@@ -86,9 +86,7 @@ enum Feature {
         String id = "replicated-" + target.id();
         int replicas = 3 - client.rounds() % 3;
         client.retry((hub, _) -> {
-            // The previous release has no method for this entry.
-            ChildSpec spec = ChildSpec.of(id, "replicated", null)
-                .metadata("processhub.replicas", String.valueOf(replicas));
+            ChildSpec spec = ChildSpec.of(id, "replicated", null).replicas(replicas);
             hub.startIfAbsent(spec).join();
             hub.update(spec).join().orThrow();
             return "";
@@ -103,15 +101,12 @@ enum Feature {
         client.assertCommitted(work);
         if (client.rounds() % 2 == 1) {
             declarePause(client, id, replicas, true);
-            // The previous release ignores a declared pause.
-            client.await(id + " has ended on all members", () -> client.plan().has(Event.PREVIOUS_RELEASE) || Boolean
-                .parseBoolean(
-                        client.retry((hub, _) -> hub.find(id).filter((row) -> row.claims().isEmpty()).isPresent())));
+            client.await(id + " has ended on all members", () -> Boolean.parseBoolean(
+                    client.retry((hub, _) -> hub.find(id).filter((row) -> row.claims().isEmpty()).isPresent())));
             declarePause(client, id, replicas, false);
         }
-        // The hub's number applies beside the previous release, and a member with an
-        // older application version takes no replicas.
-        boolean fewer = client.plan().has(Event.PREVIOUS_RELEASE) || client.plan().has(Setting.VERSIONS);
+        // A member with an older application version takes no replicas.
+        boolean fewer = client.plan().has(Setting.VERSIONS);
         client.await(id + " has " + replicas + " replicas, of which one is active",
                 () -> Boolean.parseBoolean(client.retry((hub, _) -> {
                     List<Claim> claims = hub.find(id).map(ChildRecord::claims).orElse(List.of());
@@ -460,6 +455,27 @@ enum Feature {
             hub.send(target.message(next));
         }));
         client.awaitCommitsInOrder(List.of(work, next), target);
+    }),
+
+    /**
+     * The first instance hangs until its heartbeat timeout. The next does the work, and
+     * must then be left alone for longer than that timeout.
+     */
+    HEARTBEATS((client, target) -> {
+        Work work = new Work(client.work().id() + "silent", target.access(), Behavior.INSTANT, 0);
+        int replicas = 1 + client.rounds() % 2;
+        client.audit().add(work);
+        client.audit().expectWithoutState(work);
+        client.retry(
+                (hub, _) -> hub.startIfAbsent(ChildSpec.of(work.id(), "connection", work).replicas(replicas)).join());
+        client.awaitCommit(work, Instant.EPOCH);
+        Thread.sleep(client.plan().heartbeatTimeout().plusSeconds(1));
+        if (!client.plan().isDisruptive()) {
+            assertThat(client.journal().find(Kind.DISTURBED, "event")).as("restarts of %s", work)
+                .filteredOn((event) -> event.detail().contains(work.id()))
+                .hasSizeLessThan(2);
+        }
+        client.retry((hub, _) -> hub.stopIfPresent(work.id()).thenApply((_) -> "").join());
     });
 
     static final int MESSAGE_LIMIT = 2;
@@ -502,9 +518,7 @@ enum Feature {
 
     private static void declarePause(Client client, String id, int replicas, boolean paused) {
         client.retry(Client.run((hub) -> {
-            ChildSpec spec = ChildSpec.of(id, "replicated", null)
-                .metadata("processhub.replicas", String.valueOf(replicas));
-            hub.update(paused ? spec.metadata("processhub.declared-pause", "true") : spec).join().orThrow();
+            hub.update(ChildSpec.of(id, "replicated", null).replicas(replicas).paused(paused)).join().orThrow();
         }));
     }
 

@@ -87,6 +87,10 @@ record Plan(long seed, List<Enum<?>> choices) {
         if (new Plan(seed, List.copyOf(choices)).isDisruptive() && choices.remove(Feature.POSTPONED_AFTER_COMMITS)) {
             choices.add(Feature.POSTPONED_MESSAGES);
         }
+        // The previous release has no heartbeats.
+        if (choices.contains(Event.PREVIOUS_RELEASE) && choices.remove(Feature.HEARTBEATS)) {
+            choices.add(Feature.REPLICAS);
+        }
         return new Plan(seed, List.copyOf(choices));
     }
 
@@ -166,6 +170,11 @@ record Plan(long seed, List<Enum<?>> choices) {
     /** Return the time for a round trip to the database and one to another member. */
     Duration latency() {
         return delay(Delay.Of.DATABASE).plus(delay(Delay.Of.NETWORK));
+    }
+
+    /** The timeout includes the loading of the child's state. */
+    Duration heartbeatTimeout() {
+        return latency().multipliedBy(10).plusSeconds(3);
     }
 
     /** Return whether the simplest request takes about a second or more. */

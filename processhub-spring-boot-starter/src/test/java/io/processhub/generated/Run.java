@@ -131,6 +131,7 @@ final class Run implements AutoCloseable {
                 this.plan.has(Setting.PRESET) ? "processhub.preset=database" : "processhub.durability.store=jdbc",
                 "processhub.cluster.bind-address=127.0.0.1", "test.journal=" + journal,
                 "test.starts-per-second=" + (this.plan.has(Setting.START_LIMIT) ? "5" : ""),
+                "test.heartbeat-timeout=" + this.plan.heartbeatTimeout().toMillis() + "ms",
                 "test.schedules=" + this.plan.has(Feature.SCHEDULES),
                 "test.own-data-source=" + this.plan.has(Setting.OWN_DATA_SOURCE),
                 "test.idle-timeout=" + (this.plan.has(Setting.SHORT_IDLE_TIMEOUT) ? "200ms" : "10m"),
@@ -396,9 +397,9 @@ final class Run implements AutoCloseable {
         int member = this.started++;
         boolean previous = member == 0 && this.plan.has(Event.PREVIOUS_RELEASE);
         if (this.members instanceof Members.Jvms) {
-            jvms().useClassPath(
-                    previous ? PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("3044e2e6"))
-                            : TestJvm.classPath());
+            jvms().useClassPath(previous
+                    ? PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build(PreviousRelease.COMMIT))
+                    : TestJvm.classPath());
         }
         List<String> properties = new ArrayList<>(
                 List.of("spring.application.version=" + (this.plan.has(Setting.VERSIONS) ? member : "")));
