@@ -130,7 +130,8 @@ class ReleasedTest {
 
     /** The lists that were published with a release have no {@code throws} clauses. */
     @ParameterizedTest
-    @ValueSource(strings = { "38d1d94", "244d26c", "932fd9df", "c429e318", "e946f6d5", "1193e669", "3044e2e6" })
+    @ValueSource(
+            strings = { "38d1d94", "244d26c", "932fd9df", "c429e318", "e946f6d5", "1193e669", "3044e2e6", "72989c54" })
     @Tag("variation")
     void everythingListedForEachReleaseStillExists(String release) throws IOException {
         Map<Boolean, List<String>> lines = Files.readAllLines(LISTS.resolve("api-" + release + ".txt"))

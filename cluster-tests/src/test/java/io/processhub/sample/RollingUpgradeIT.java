@@ -23,8 +23,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class RollingUpgradeIT {
 
-    private static final String RELEASE = "72989c54";
-
     @Test
     void anUpgradeAndARollbackFailNoCall() throws Exception {
         upgradeAndRollBack(2, TenantDeployment::useSmallJvmsWithoutCache);
@@ -38,10 +36,10 @@ class RollingUpgradeIT {
     }
 
     private static void upgradeAndRollBack(int members, Consumer<TenantDeployment> preparation) throws Exception {
-        Path released = PreviousRelease.build(RELEASE);
+        Path released = PreviousRelease.build(PreviousRelease.COMMIT);
         // The current sample may use API that the release lacks.
         List<String> earlier = PreviousRelease.replaceIn(PreviousRelease.replaceIn(TestJvm.classPath(), released),
-                SampleApplication.class, PreviousRelease.buildSample(RELEASE));
+                SampleApplication.class, PreviousRelease.buildSample(PreviousRelease.COMMIT));
         List<Outcome> outcomes = new ArrayList<>();
         try (TenantDeployment platform = new TenantDeployment("upgrade-" + members, 3 * members)) {
             preparation.accept(platform);

@@ -143,7 +143,7 @@ class StandbyDeploymentJvmTest {
     }
 
     private static List<String> released() throws IOException {
-        return PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("72989c54"));
+        return PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build(PreviousRelease.COMMIT));
     }
 
     private JvmCluster cluster(String name, String... more) throws IOException {

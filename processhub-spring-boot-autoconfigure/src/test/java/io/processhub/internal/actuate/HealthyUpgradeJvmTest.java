@@ -57,7 +57,8 @@ class HealthyUpgradeJvmTest {
                                 TestCluster.LONG_LEASE, "spring.application.name=feeds", "spring.application.version=1",
                                 "test.database=" + database.url(), "management.endpoint.health.probes.enabled=true",
                                 "management.endpoint.health.group.readiness.include=readinessState,processHub"))) {
-            cluster.useClassPath(PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("72989c54")));
+            cluster.useClassPath(
+                    PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build(PreviousRelease.COMMIT)));
             cluster.start(MEMBERS);
             assertThat(cluster.sendAndWait(0, "start " + replicas)).isEqualTo("ok");
             awaitAllWorking(cluster);

@@ -62,7 +62,8 @@ class TrainingIsolationJvmTest {
                     "processhub.partition-tolerance.strategy=majority-quorum",
                     "processhub.cluster.join.members=127.0.0.1:" + peer.socket().getLocalPort() };
 
-            String released = train(PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("3044e2e6")),
+            String released = train(
+                    PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build(PreviousRelease.COMMIT)),
                     "released.jfr", properties);
             String current = train(TestJvm.classPath(), "current.jfr", properties);
             assertThat(calls(current)).isNotEmpty().isSubsetOf(calls(released));

@@ -36,8 +36,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("scaled")
 class RollingUpgradeJvmTest {
 
-    private static final String RELEASE = "3044e2e6";
-
     private static final int WALLETS = 100;
 
     private final List<Deposit> deposits = new CopyOnWriteArrayList<>();
@@ -47,7 +45,16 @@ class RollingUpgradeJvmTest {
 
     @Test
     void noDepositOrKeyIsLost() throws Exception {
-        Path released = PreviousRelease.build(RELEASE);
+        upgradeFrom(PreviousRelease.build(PreviousRelease.COMMIT));
+    }
+
+    @Test
+    @Tag("weekly")
+    void noDepositOrKeyIsLostBesideTheOldestCompatibleRelease() throws Exception {
+        upgradeFrom(PreviousRelease.build("3044e2e6"));
+    }
+
+    private void upgradeFrom(Path released) throws Exception {
         Path current = PreviousRelease.current();
         try (Bank bank = new Bank("rolling-upgrade", List.of(), "bank.idle=2s")) {
             Map<Path, List<String>> classPaths = Map.of(current, TestJvm.classPath(), released,

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 import io.processhub.CallOptions;
+import io.processhub.ChildRecord;
 import io.processhub.IdempotencyConflictException;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
@@ -22,6 +24,8 @@ import stored4.StoredStates.WalletApi;
 import stored7.StoredGroups;
 import stored7.StoredGroups.TallyApi;
 import stored8.StoredFailures;
+import stored9.StoredReplicas;
+import stored9.StoredReplicas.FeedApi;
 
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -108,6 +112,31 @@ class ReleasedMessagesClusterTest {
                 assertThat(member.get("/processhub/stored/messages?state=pending").list("messages"))
                     .map((row) -> row.path("cause").asString())
                     .containsExactly("POSTPONEMENT");
+            }
+        }
+    }
+
+    @Tag("extended")
+    @Test
+    void replicasAndDeclaredPausesAreRead() throws IOException {
+        try (TestDatabase server = TestDatabase.postgres()) {
+            server.jdbc()
+                .execute(new ClassPathResource("released/durable-postgresql-72989c54.sql")
+                    .getContentAsString(StandardCharsets.UTF_8));
+            try (ClusterTestKit kit = TestApplications.kit(StoredReplicas.class)
+                .properties("spring.datasource.url=" + server.url(), "processhub.hub-id=stored",
+                        "processhub.preset=database")
+                .start(1)) {
+                ProcessHubTemplate hub = kit.hub();
+                kit.awaitRunning("premium");
+                assertThat(hub.find("premium").orElseThrow().spec().replicas()).hasValue(2);
+                assertThat(hub.client(FeedApi.class, "premium").advance(0)).isEqualTo(41);
+                ChildRecord resting = await().until(() -> hub.find("resting Ü"), Optional::isPresent).orElseThrow();
+                assertThat(resting.isPaused()).isTrue();
+                assertThat(resting.claims()).isEmpty();
+                hub.update(resting.spec().paused(false)).join().orThrow();
+                kit.awaitRunning("resting Ü");
+                assertThat(hub.client(FeedApi.class, "resting Ü").advance(0)).isEqualTo(7);
             }
         }
     }
