@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -120,6 +122,23 @@ class RecipesClusterTest {
             awaitAlarm("report/acme", "2030-01-02T17:00:00Z");
             assertThat(Reporting.sent).containsExactly("report/acme 2030-01-01T17:00:00Z");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "0 30 2 * * *, 2027-03-27T12:00:00Z, 2027-03-28T01:30:00Z, 2027-03-29T00:30:00Z",
+            "0 30 2 * * *, 2027-10-30T12:00:00Z, 2027-10-31T00:30:00Z, 2027-11-01T01:30:00Z",
+            "0 */20 * * * *, 2027-03-28T00:50:00Z, 2027-03-28T01:00:00Z, 2027-03-28T01:20:00Z",
+            "0 */20 * * * *, 2027-10-31T01:10:00Z, 2027-10-31T01:20:00Z, 2027-10-31T01:40:00Z" })
+    void clockChangeNeitherSkipsNorRepeatsAReport(String cron, Instant now, Instant first, Instant second) {
+        Times times = new Times(cron, ZoneId.of("Europe/Berlin"));
+
+        assertThat(times.after(now)).isEqualTo(first);
+        assertThat(times.after(first)).isEqualTo(second);
+    }
+
+    @Test
+    void expressionThatNeverMatchesIsRejected() {
+        assertThatIllegalArgumentException().isThrownBy(() -> new Times("0 0 0 30 2 *", ZoneId.of("UTC")));
     }
 
     private static void change(ProcessHubTemplate hub, String cron) {

@@ -2,7 +2,9 @@ package com.example.recipes;
 
 import java.time.Clock;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
@@ -10,6 +12,7 @@ import io.processhub.ChildLifecycle;
 import io.processhub.HubProcess;
 
 import org.springframework.scheduling.support.CronExpression;
+import org.springframework.util.Assert;
 
 @HubProcess("report")
 record TenantReport(ChildContext<Times> child, Reports reports, Clock clock) implements ChildLifecycle, AlarmListener {
@@ -17,11 +20,13 @@ record TenantReport(ChildContext<Times> child, Reports reports, Clock clock) imp
     record Times(String cron, ZoneId zone) {
 
         Times {
-            CronExpression.parse(cron); // rejects an invalid expression
+            Assert.notNull(CronExpression.parse(cron).next(LocalDateTime.now(zone)), "The expression never matches");
         }
 
         Instant after(Instant time) {
-            return CronExpression.parse(cron).next(time.atZone(zone)).toInstant();
+            // In local time, so that no clock change skips a run.
+            ZonedDateTime start = time.atZone(zone);
+            return start.with(CronExpression.parse(cron).next(start.toLocalDateTime())).toInstant();
         }
 
     }
