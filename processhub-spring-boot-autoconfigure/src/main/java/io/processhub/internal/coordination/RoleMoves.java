@@ -50,11 +50,13 @@ record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migrati
         }
         if (child.isDemoted() || child.phase() == ChildPhase.STOPPED) {
             if (this.promotions.passRole(row, child.current(), heir, this.roles.departedHolders(row))) {
-                this.moveRequests.unpin(row.key());
                 if (replacement != null) {
                     this.roles.shareFailures(row, child);
-                    this.moveRequests.pinRole(row.key(), held.epoch(), heir.member());
+                    if (needsPin(row, heir, owners.getFirst().id())) {
+                        this.moveRequests.pinRole(row.key(), held.epoch(), heir.member());
+                    }
                 }
+                this.moveRequests.unpin(row.key());
             }
             return true;
         }
@@ -62,6 +64,15 @@ record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migrati
             this.migration.enqueue(row, heir.member());
         }
         return child.phase().hasThread();
+    }
+
+    /**
+     * Return whether a failing role is to be pinned to its next member. That ends once it
+     * has returned to the first owner, because the failures then do not depend on the
+     * member. The pin on the first owner records that return.
+     */
+    private boolean needsPin(ChildRecord row, Claim heir, MemberId first) {
+        return first.equals(heir.member()) || first.equals(this.member.self()) != this.moveRequests.isPinned(row.key());
     }
 
     private @Nullable Claim preferredStandby(ChildRecord row, Claim held, LocalChild child, List<Member> owners) {

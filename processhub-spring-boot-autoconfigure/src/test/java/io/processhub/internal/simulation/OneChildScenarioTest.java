@@ -234,6 +234,34 @@ class OneChildScenarioTest {
         assertThat(active()).isEqualTo(before);
     }
 
+    @ParameterizedTest
+    @CsvSource({ "2, 5", "2, 10", "2, 20", "2, 40", "3, 10", "3, 20", "3, 40" })
+    void rolesReturnAfterAnOutageForAllMembers(int replicas, int seconds) {
+        start(replicas, 12, replicas);
+        Map<ChildKey, SimNode> before = active();
+
+        refuse((_) -> true, Duration.ofSeconds(seconds));
+        this.simulation.upstream().acceptAll();
+        run(SETTLE.multipliedBy(4));
+
+        assertThat(active()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 2, 3 })
+    void rolesSettleOnTheOnlyMemberThatIsAcceptedAfterAnOutage(int replicas) {
+        start(replicas, 12, replicas);
+        SimNode accepted = nodes().getFirst();
+
+        refuse((_) -> true, SETTLE);
+        refuse(Predicate.not(accepted::equals), SETTLE.multipliedBy(12));
+        this.simulation.upstream().takeConnections();
+        run(SETTLE.multipliedBy(3));
+
+        assertThat(accepted.active()).hasSameSizeAs(this.specs);
+        assertThat(this.simulation.upstream().takeConnections()).isEmpty();
+    }
+
     @Test
     void roleMovesManuallyToAStandbyAndStaysUntilARebalance() {
         start(2, 1, 2);
