@@ -37,8 +37,8 @@ import org.springframework.context.Lifecycle;
  * </ul>
  * <p>
  * A child type is <em>unproven</em> if it was working on another member when this one
- * joined, and has not worked here. A child has worked once it has sent a heartbeat or, if
- * its type sends none, has been active for 10 seconds. So has one that has completed.
+ * joined, and has not worked here. A child has worked if it completes, sends a heartbeat
+ * and runs for a second, or, without heartbeats, is active for 10 seconds.
  * <p>
  * In the readiness group, an unproven type takes the member out of service, unless the
  * member receives none of its children. It requests none that is temporary, and none

@@ -34,7 +34,7 @@ final class LocalChild {
     /** The minimum time after which a restarted child is considered to have recovered. */
     private static final Duration RECOVERY = Duration.ofSeconds(2);
 
-    /** A child that fails sooner keeps backing off, even if it has sent a heartbeat. */
+    /** A child that fails sooner has not worked, even if it has sent a heartbeat. */
     private static final Duration MIN_RUN = Duration.ofSeconds(1);
 
     private static final String PARKED_WITH_ACTIVE = "parked with the active replica";
@@ -549,7 +549,7 @@ final class LocalChild {
      */
     boolean hasWorked(Instant now) {
         return this.phase.hasThread() && role() == Role.ACTIVE
-                && (needsHeartbeat() ? this.heartbeat : hasRunFor(WORKING_TIME, now));
+                && (needsHeartbeat() ? this.heartbeat && hasRunFor(MIN_RUN, now) : hasRunFor(WORKING_TIME, now));
     }
 
     /**
@@ -557,8 +557,8 @@ final class LocalChild {
      * after each round of its work, and counts as running well if a round is long enough.
      */
     boolean hasWorked(Instant now, ExitReason reason) {
-        return hasWorked(now) || RestartHistory.isDone(this.policy, reason)
-                || reason instanceof ExitReason.Completed && !this.sendsHeartbeats && hasRunFor(RECOVERY, now);
+        return hasWorked(now) || RestartHistory.isDone(this.policy, reason) || reason instanceof ExitReason.Completed
+                && (this.sendsHeartbeats ? this.heartbeat : hasRunFor(RECOVERY, now));
     }
 
     private boolean hasRunFor(Duration time, Instant now) {
@@ -667,8 +667,7 @@ final class LocalChild {
             return null;
         }
         // With heartbeats, a run counts as long enough for any policy, or not at all.
-        Instant since = !needsHeartbeat() ? runningSince(now)
-                : (hasWorked(now) && hasRunFor(MIN_RUN, now)) ? Instant.EPOCH : now;
+        Instant since = !needsHeartbeat() ? runningSince(now) : hasWorked(now) ? Instant.EPOCH : now;
         RestartDecision decision = failures().onExit(role(), reason, since, now);
         this.phase = ChildPhase.after(decision);
         this.error = decision.errorAfter(reason, this.error);

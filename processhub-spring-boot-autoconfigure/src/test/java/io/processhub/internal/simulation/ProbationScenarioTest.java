@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Checks that a healthy release becomes ready if its children send no heartbeats. */
+/** Checks which releases become ready. */
 @Tag("supervision")
 @Tag("upgrades")
 @Tag("extended")
@@ -59,6 +59,25 @@ class ProbationScenarioTest {
         }
 
         assertThat(successor.isProven()).isEqualTo(seconds > 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void childThatEndsDirectlyAfterAHeartbeatHasWorkedUnlessItFails(boolean fails) {
+        this.simulation.setup().useHeartbeats();
+        startRelease(30, 2);
+        SimNode successor = join("2", 1).getFirst();
+
+        for (int i = 0; i < 50; i++) {
+            // Each child sends a heartbeat at least every 400 ms.
+            this.simulation.run(Duration.ofMillis(800));
+            List.copyOf(successor.active().keySet())
+                .forEach((key) -> successor.children()
+                    .exit(successor.children().find(key),
+                            fails ? new ExitReason.Failed("second item") : new ExitReason.Completed()));
+        }
+
+        assertThat(successor.isProven()).isEqualTo(!fails);
     }
 
     private void startRelease(int children, int replicas) {
