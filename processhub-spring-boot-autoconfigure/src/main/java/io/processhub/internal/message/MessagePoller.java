@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.entity.DueWork;
@@ -23,6 +24,7 @@ import io.processhub.internal.message.limit.Census;
 import io.processhub.internal.message.limit.ClusterLimits;
 import io.processhub.internal.message.limit.Flow;
 import io.processhub.internal.message.limit.MessageLimits;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.Lane;
@@ -240,7 +242,8 @@ public final class MessagePoller implements DueWork.Source {
         }
         checkSnapshots(store);
         PausedBacklog.Page page = known.pages().get(Math.floorMod(this.polls, known.pages().size()));
-        if (store.checksumOfDue(now, page.after(), PAGE.get()) == page.checksum()) {
+        if (store.checksumOfDue(now, page.after(), PAGE.get()) == page.checksum()
+                && page.types().equals(typesOfChildren(page.types().keySet().stream()))) {
             this.unchanged = known;
             return true;
         }
@@ -257,13 +260,22 @@ public final class MessagePoller implements DueWork.Source {
             this.pausedSoFar = (pauses.known().isEmpty() || isFew(page)) ? null
                     : new PausedBacklog(pauseRules(), new ArrayList<>());
         }
+        // A type that changes during the check must not be recorded as paused.
+        Map<ChildKey, String> types = typesOfChildren(page.stream().map(Due::receiver).distinct());
         if (this.pausedSoFar != null && page.stream().map(this::flowOf).allMatch(pauses.check())) {
-            this.pausedSoFar.add(this.sweep, page);
+            long checksum = page.stream().mapToLong((one) -> one.readyAt() + one.sequence()).sum();
+            this.pausedSoFar.pages().add(new PausedBacklog.Page(this.sweep, page.size(), checksum, types));
             this.unchanged = (page.size() < PAGE.get()) ? this.pausedSoFar : null;
         }
         else {
             this.pausedSoFar = null;
         }
+    }
+
+    /** An entity's type is a part of its key, but a child's type can change. */
+    private Map<ChildKey, String> typesOfChildren(Stream<ChildKey> keys) {
+        return keys.filter((key) -> !EntityKeys.isEntity(key))
+            .collect(Collectors.toMap((key) -> key, this.inboxes::typeOf));
     }
 
     private Flow flowOf(Due message) {

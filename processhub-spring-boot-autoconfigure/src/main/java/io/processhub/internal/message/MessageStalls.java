@@ -162,8 +162,8 @@ public final class MessageStalls {
         if (backlog == null || !backlog.equals(this.surveyed)) {
             survey(categories);
             Waiting counted = this.waiting.get(Cause.PAUSE);
-            this.surveyed = (backlog != null && counted != null
-                    && counted.count() == Math.min(backlog.messages(), PAGE)) ? backlog : null;
+            int due = (backlog != null) ? backlog.pages().stream().mapToInt(PausedBacklog.Page::size).sum() : 0;
+            this.surveyed = (counted != null && counted.count() == Math.min(due, PAGE)) ? backlog : null;
         }
     }
 

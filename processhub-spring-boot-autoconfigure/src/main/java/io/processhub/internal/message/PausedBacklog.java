@@ -1,7 +1,9 @@
 package io.processhub.internal.message;
 
 import java.util.List;
+import java.util.Map;
 
+import io.processhub.ChildKey;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.MessageStore.Due;
 
@@ -17,17 +19,9 @@ record PausedBacklog(Object rules, List<Page> pages) {
      * One page of the sweep.
      *
      * @param checksum see {@link MessageStore#checksumOfDue}
+     * @param types the types of its receivers that can be stopped or replaced
      */
-    record Page(Due after, int size, long checksum) {
-    }
-
-    void add(Due after, List<Due> due) {
-        this.pages
-            .add(new Page(after, due.size(), due.stream().mapToLong((one) -> one.readyAt() + one.sequence()).sum()));
-    }
-
-    int messages() {
-        return this.pages.stream().mapToInt(Page::size).sum();
+    record Page(Due after, int size, long checksum, Map<ChildKey, String> types) {
     }
 
 }

@@ -1,6 +1,7 @@
 package io.processhub.internal.message;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -8,8 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.ChildSpec;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
+import io.processhub.HubProcess;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.hub.LocalHub;
@@ -19,6 +24,7 @@ import io.processhub.support.SmallSizes;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -99,6 +105,23 @@ class PausedBacklogClusterTest {
         }
     }
 
+    @Tag("long")
+    @Test
+    void pauseOfATypeEndsForAChildThatChangesItsType() {
+        try (TestDatabase database = TestDatabase.postgres(); TestApplications members = members(database.url())) {
+            ProcessHubTemplate hub = members.startHub(Application.class);
+            hub.startAll(List.of(ChildSpec.of("feed", "first", null))).join().orThrow();
+            hub.pauseMessages(MessageSelector.ofType("first"));
+            IntStream.range(0, 120)
+                .forEach((i) -> hub.send(HubMessage.toChild(Inbox.class, "feed", (inbox) -> inbox.receive(i))));
+            await().until(() -> countedAsPaused(members.context(hub)) == 120);
+
+            hub.stopAll(List.of("feed")).join().orThrow();
+            hub.startAll(List.of(ChildSpec.of("feed", "second", null))).join().orThrow();
+            await().untilAsserted(() -> assertThat(DELIVERED).hasSize(120));
+        }
+    }
+
     private static TestApplications members(String url) {
         DELIVERED.clear();
         return TestApplications.withPreset(url, "spring.main.web-application-type=none", "spring.datasource.url=" + url,
@@ -149,9 +172,29 @@ class PausedBacklogClusterTest {
 
     }
 
+    @HubProcess("first")
+    static class FirstChild implements ChildProcess<Void>, Inbox {
+
+        @Override
+        public void run(ChildContext<Void> child) throws InterruptedException {
+            child.sleep(Duration.ofDays(1));
+        }
+
+        @Override
+        public void receive(int number) {
+            DELIVERED.add(number);
+        }
+
+    }
+
+    @HubProcess("second")
+    static class SecondChild extends FirstChild {
+
+    }
+
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
-    @Import(InboxEntity.class)
+    @Import({ InboxEntity.class, FirstChild.class, SecondChild.class })
     static class Application {
 
     }
