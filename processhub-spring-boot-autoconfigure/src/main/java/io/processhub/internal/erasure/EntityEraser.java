@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -119,9 +120,8 @@ final class EntityEraser {
             return;
         }
         for (String type : types) {
-            pass.add(limited(
-                    () -> this.maintenance.eraseRetentionPosition(type, this.host.texts(), this.scope::hasEntity)) ? 1
-                            : 0);
+            Predicate<String> selected = this.scope::hasEntity;
+            pass.add(limited(() -> this.maintenance.eraseRetentionPosition(type, this.host.texts(), selected)) ? 1 : 0);
         }
         this.passes++;
     }

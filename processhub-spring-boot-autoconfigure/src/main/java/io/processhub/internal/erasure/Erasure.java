@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 
+import io.processhub.ChildKey;
 import io.processhub.ErasureResult;
 import io.processhub.ErasureSelector;
 import io.processhub.HubNotRunningException;
@@ -149,9 +150,10 @@ public final class Erasure {
         try {
             ErasureStore tables = this.store;
             boolean fenced = tables == null || this.host.statements().run(() -> {
-                tables.deleteHashes(new ErasureScope(this.selector).single(), this.hashesUpTo);
-                // The final search has just recorded the removals of these.
-                this.entities.withoutState.forEach((entity) -> tables.deleteHashes(entity, this.hashesUpTo));
+                ChildKey single = new ErasureScope(this.selector).single();
+                // The final search has just recorded the removals of those without state.
+                Set<ChildKey> removed = (single != null) ? Set.of(single) : this.entities.withoutState;
+                tables.deleteHashes(removed, single == null, this.hashesUpTo);
                 return tables.enforcesCommitTimeout();
             });
             if (workers.missesMember() && !(fenced && this.host.requiresLease())) {

@@ -35,11 +35,11 @@ public interface ErasureStore {
      * requests for interrupts, and the positions of removed messages. No prefix selects a
      * hash, so this includes those of other children. Members need them only for some
      * seconds.
-     * @param entity the only entity whose record of removal to delete, or {@code null}
-     * for all
-     * @param upTo the time after which records and requests are kept
+     * @param entities the entities whose records of removal to delete, whatever their age
+     * @param others whether to delete the records of other children too
+     * @param upTo the time after which other records and requests are kept
      */
-    void deleteHashes(@Nullable ChildKey entity, long upTo);
+    void deleteHashes(Set<ChildKey> entities, boolean others, long upTo);
 
     /**
      * Pass pages of messages and pauses to an action. They include all that concern a

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.processhub.CallOptions;
@@ -258,6 +259,29 @@ class ErasureOutcomeClusterTest {
             erase(ErasureSelector.ofPrefix("watched/"));
         }
         assertThat(this.hub.entity(Chat.class, "watched/0").read()).isEqualTo(Chats.Text.NONE);
+    }
+
+    /** A transaction for each entity would take minutes with a slow database. */
+    @Test
+    void hashesOfEntitiesThatWereReadAreDeletedTogether() {
+        JdbcTemplate jdbc = this.database.jdbc();
+        jdbc.execute("""
+                create table deletions (tx bigint);
+                create function record_deletion() returns trigger language plpgsql
+                    as 'begin insert into deletions values (txid_current()); return null; end';
+                create trigger deletions after delete on PROCESSHUB_KEY for each row execute function record_deletion()
+                """);
+        try (FinalSearch _ = new FinalSearch((wait) -> {
+            IntStream.range(0, 40).forEach((i) -> this.hub.entity(Chat.class, "browsed/" + i).read());
+            this.cluster.clock().advance(wait);
+            Time.advance(wait);
+        })) {
+            get(this.hub.erase(ErasureSelector.ofPrefix("browsed/")));
+        }
+        finally {
+            jdbc.execute("drop function record_deletion cascade");
+        }
+        assertThat(jdbc.queryForObject("select count(distinct tx) from deletions", Integer.class)).isBetween(1, 10);
     }
 
     @Test

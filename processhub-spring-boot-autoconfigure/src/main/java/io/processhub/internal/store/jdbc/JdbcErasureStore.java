@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Gatherers;
 
 import io.processhub.ChildKey;
 import io.processhub.ErasureSelector;
@@ -89,13 +90,16 @@ final class JdbcErasureStore implements ErasureStore {
     }
 
     @Override
-    public void deleteHashes(@Nullable ChildKey entity, long upTo) {
+    public void deleteHashes(Set<ChildKey> entities, boolean others, long upTo) {
         this.executor.execute((session) -> {
             this.keys.put(session,
                     Map.of(RollbackDetector.ERASURE, new StateEnvelope.Receipt(0, this.clock.millis(), null, null, 0)));
-            return entity != null && this.keys.deleteRemoval(session, entity);
+            return true;
         });
-        Optional<String> next = (entity == null) ? Optional.of("") : Optional.empty();
+        for (List<ChildKey> page : entities.stream().gather(Gatherers.windowFixed(PURGE_SIZE.get())).toList()) {
+            this.executor.execute((session) -> this.keys.deleteRemovalsOf(session, page));
+        }
+        Optional<String> next = others ? Optional.of("") : Optional.empty();
         while (next.isPresent()) {
             String after = next.get();
             next = this.executor.execute((session) -> this.keys.deleteRemovals(session, after, upTo));

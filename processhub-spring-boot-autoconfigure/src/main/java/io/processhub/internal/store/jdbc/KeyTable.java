@@ -163,9 +163,9 @@ record KeyTable(String table, String hubId, Duration retention) {
         return ids.size() == PURGE_SIZE.get();
     }
 
-    boolean deleteRemoval(SqlSession session, ChildKey row) throws SQLException {
-        String id = id(new KeyId(row, RollbackDetector.REMOVAL));
-        return session.update(session.dialect().deleteFrom(this.table).add(" where id = ?", id)) > 0;
+    int deleteRemovalsOf(SqlSession session, List<ChildKey> rows) throws SQLException {
+        List<String> ids = rows.stream().map((row) -> id(new KeyId(row, RollbackDetector.REMOVAL))).toList();
+        return session.update(session.dialect().deleteFrom(this.table).add(" where ").in("id", ids));
     }
 
     /**
