@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
@@ -50,6 +51,9 @@ final class MissingChildren {
      */
     private Map<ChildKey, Instant> unstored = Map.of();
 
+    /** The children of the previous poll. An invalid one still has its old time. */
+    private Set<ChildKey> returned = Set.of();
+
     /** The specs that pause children, and the children whose time has elapsed. */
     record Kept(List<ChildSpec> paused, List<ChildKey> expired) {
     }
@@ -93,24 +97,27 @@ final class MissingChildren {
     /**
      * Record the result of a poll whose missing children are kept for a while.
      * @param missing their registered specs
+     * @param returned the children that the source has returned
      * @param polledAt when the poll began, because a row may have returned since
      */
-    Kept keep(List<ChildSpec> missing, Instant polledAt) {
+    Kept keep(List<ChildSpec> missing, Set<ChildKey> returned, Instant polledAt) {
         Map<ChildKey, Instant> before = this.unstored;
         this.unstored = new HashMap<>();
         Kept kept = new Kept(new ArrayList<>(), new ArrayList<>());
         for (ChildSpec spec : missing) {
             String stored = spec.metadata().get(SINCE);
-            Instant since = (stored != null) ? Instant.parse(stored) : before.getOrDefault(spec.key(), polledAt);
+            Instant since = before.getOrDefault(spec.key(),
+                    (stored == null || this.returned.contains(spec.key())) ? polledAt : Instant.parse(stored));
             if (this.settings.maxStoppedShare() > 0
                     && Duration.between(since, polledAt).compareTo(this.settings.keepRemoved()) >= 0) {
                 kept.expired().add(spec.key());
             }
-            else if (stored == null) {
+            else if (!since.toString().equals(stored)) {
                 this.unstored.put(spec.key(), since);
                 kept.paused().add(ReservedMetadata.removeFrom(spec).paused(true).metadata(SINCE, since.toString()));
             }
         }
+        this.returned = returned;
         return kept;
     }
 

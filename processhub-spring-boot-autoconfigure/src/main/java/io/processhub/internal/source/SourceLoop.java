@@ -316,7 +316,7 @@ final class SourceLoop {
         this.retyped.addAll(difference.retyped());
         List<ChildKey> gone = this.settings.keepRemoved().isZero()
                 ? stoppable(difference.removed(), before.size(), taken)
-                : keep(difference.removed(), before.size(), taken, errors);
+                : keep(difference.removed(), answer.named(), before.size(), taken, errors);
         int stopped = stop(gone, errors) + stop(difference.retyped(), errors);
         int changed = update(difference.changed(), errors);
         List<ChildSpec> missing = new ArrayList<>();
@@ -405,14 +405,14 @@ final class SourceLoop {
     }
 
     /** Pause the missing children, and return those that have been kept long enough. */
-    private List<ChildKey> keep(List<ChildKey> gone, int all, Duration taken, List<ChildError> errors)
-            throws InterruptedException {
+    private List<ChildKey> keep(List<ChildKey> gone, Set<ChildKey> returned, int all, Duration taken,
+            List<ChildError> errors) throws InterruptedException {
         // Another source may have adopted a child during the poll.
         MissingChildren.Kept kept = this.missing.keep(gone.stream()
             .flatMap((key) -> this.hub.registry().find(key).stream())
             .map(ChildRecord::spec)
             .filter((spec) -> this.name.equals(spec.metadata().get(ChildSource.METADATA)))
-            .toList(), this.settings.clock().instant().minus(taken));
+            .toList(), returned, this.settings.clock().instant().minus(taken));
         int paused = update(kept.paused(), errors);
         kept.paused().forEach((spec) -> this.changedAt.putLast(spec.key(), Time.nanos()));
         String reason = "they are paused, and keep their states for " + this.settings.keepRemoved().toSeconds()

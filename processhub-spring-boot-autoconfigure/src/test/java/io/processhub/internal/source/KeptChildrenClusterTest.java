@@ -2,6 +2,7 @@ package io.processhub.internal.source;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,6 +41,8 @@ class KeptChildrenClusterTest {
     /** The cursor of each running child, which counts the starts with its state. */
     private static final Map<String, Integer> CURSORS = new ConcurrentHashMap<>();
 
+    private static final Set<String> INVALID = ConcurrentHashMap.newKeySet();
+
     private final TestClock clock = new TestClock();
 
     @AutoClose
@@ -49,6 +52,7 @@ class KeptChildrenClusterTest {
     void fill() {
         ROWS.clear();
         CURSORS.clear();
+        INVALID.clear();
         insert(30);
     }
 
@@ -101,6 +105,28 @@ class KeptChildrenClusterTest {
             insert(30);
             poll(cluster);
             await().untilAsserted(() -> assertThat(CURSORS).containsEntry("row-29", 1).containsEntry("row-0", 3));
+        }
+    }
+
+    @Test
+    void rowThatReturnsWithInvalidArgumentsGetsTheWholeTimeAgain() {
+        try (ClusterTestKit cluster = start(1)) {
+            awaitRunning(30, 1);
+            ROWS.remove("row-0");
+            poll(cluster);
+            INVALID.add("row-0");
+            insert(30);
+            poll(cluster);
+
+            this.clock.advance(Duration.ofHours(10));
+            ROWS.remove("row-0");
+            poll(cluster);
+            poll(cluster);
+            INVALID.clear();
+            insert(30);
+            poll(cluster);
+
+            await().untilAsserted(() -> assertThat(CURSORS).containsEntry("row-0", 2));
         }
     }
 
@@ -194,7 +220,7 @@ class KeptChildrenClusterTest {
             return ROWS.keySet()
                 .stream()
                 .filter((id) -> source.equals(ROWS.get(id)))
-                .map((id) -> ChildSpec.of(id, "connection", new Login(id)));
+                .map((id) -> ChildSpec.of(id, "connection", INVALID.contains(id) ? new int[] { 1 } : new Login(id)));
         }
 
     }

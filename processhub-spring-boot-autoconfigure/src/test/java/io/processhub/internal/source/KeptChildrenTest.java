@@ -3,6 +3,7 @@ package io.processhub.internal.source;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 
 import io.processhub.ChildSpec;
 import io.processhub.internal.protocol.Pauses;
@@ -25,30 +26,31 @@ class KeptChildrenTest {
 
     @Test
     void anotherMemberStopsAPausedChildWhenItsTimeHasElapsed() {
-        List<ChildSpec> paused = kept(0.5).keep(List.of(SPEC), NOW).paused();
+        List<ChildSpec> paused = kept(0.5).keep(List.of(SPEC), Set.of(), NOW).paused();
 
         assertThat(paused).singleElement().matches(Pauses::isDeclared);
-        assertThat(kept(0.5).keep(paused, NOW.plus(KEPT).minusMillis(1))).isEqualTo(new Kept(List.of(), List.of()));
-        assertThat(kept(0.5).keep(paused, NOW.plus(KEPT)).expired()).containsExactly(SPEC.key());
+        assertThat(kept(0.5).keep(paused, Set.of(), NOW.plus(KEPT).minusMillis(1)))
+            .isEqualTo(new Kept(List.of(), List.of()));
+        assertThat(kept(0.5).keep(paused, Set.of(), NOW.plus(KEPT)).expired()).containsExactly(SPEC.key());
     }
 
     @Test
     void sourceThatMayStopNoChildrenOnlyPausesThem() {
         MissingChildren kept = kept(0);
-        List<ChildSpec> paused = kept.keep(List.of(SPEC), NOW).paused();
+        List<ChildSpec> paused = kept.keep(List.of(SPEC), Set.of(), NOW).paused();
 
         assertThat(paused).hasSize(1);
-        assertThat(kept.keep(paused, NOW.plus(KEPT)).expired()).isEmpty();
+        assertThat(kept.keep(paused, Set.of(), NOW.plus(KEPT)).expired()).isEmpty();
     }
 
     @Test
     void childThatCannotBePausedIsStoppedOnlyAfterAnUninterruptedAbsence() {
         MissingChildren kept = kept(0.5);
-        kept.keep(List.of(SPEC), NOW.minus(KEPT));
-        kept.keep(List.of(), NOW.minusSeconds(1));
+        kept.keep(List.of(SPEC), Set.of(), NOW.minus(KEPT));
+        kept.keep(List.of(), Set.of(), NOW.minusSeconds(1));
 
-        assertThat(kept.keep(List.of(SPEC), NOW).expired()).isEmpty();
-        assertThat(kept.keep(List.of(SPEC), NOW.plus(KEPT)).expired()).containsExactly(SPEC.key());
+        assertThat(kept.keep(List.of(SPEC), Set.of(), NOW).expired()).isEmpty();
+        assertThat(kept.keep(List.of(SPEC), Set.of(), NOW.plus(KEPT)).expired()).containsExactly(SPEC.key());
     }
 
     @Test
