@@ -90,7 +90,8 @@ record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migrati
             child.setCandidate(candidate);
             this.member.later(SETTLING_TIME, () -> this.member.work().soon(child.key()));
         }
-        boolean due = this.member.hasElapsed(SETTLING_TIME, candidate.since())
+        // Moving a child that has not recovered would add an attempt to its backoff.
+        boolean due = this.member.hasElapsed(SETTLING_TIME, candidate.since()) && child.current().error() == null
                 && !this.moveRequests.keepsRole(row.key())
                 && this.member.membership().findUp(this.member.self()) != null;
         return (due || this.moveRequests.isMoving(row.key())) ? standby : null;
