@@ -189,6 +189,8 @@ class DashboardJvmTest {
         this.page.tabTo("state");
         this.page.press("End");
         this.page.press("ArrowUp");
+        this.page.press("ArrowUp");
+        assertThat(this.page.evaluate("document.activeElement.value").asString()).isEqualTo("FAILED");
         this.page.awaitText("#children tbody tr", "supplier-import");
     }
 
