@@ -45,6 +45,9 @@ class BrokenReleasesClusterTest {
 
     private static final int CHILDREN = 12;
 
+    /** Outlasts the second after which a child with heartbeats has worked. */
+    private static final Duration WORK = Duration.ofMillis(1500);
+
     /** Outlasts two further requests for probes. */
     private static final Duration OBSERVATION = Duration.ofSeconds(12);
 
@@ -86,7 +89,7 @@ class BrokenReleasesClusterTest {
                 .toList())
             .join()
             .orThrow();
-        await().until(() -> CONNECTED.size() == CHILDREN);
+        await().during(WORK).until(() -> CONNECTED.size() == CHILDREN);
         RELEASE.drainPermits();
 
         WebMember broken = start(release, 2, settings);

@@ -46,6 +46,9 @@ class HealthyRolloutClusterTest {
 
     private static final int MEMBERS = 3;
 
+    /** Outlasts the second after which a child with heartbeats has worked. */
+    private static final Duration WORK = Duration.ofMillis(1500);
+
     private static final Set<String> CONNECTED = ConcurrentHashMap.newKeySet();
 
     private static volatile Upstream upstream = Upstream.WORKS;
@@ -128,7 +131,7 @@ class HealthyRolloutClusterTest {
             .startAll(ids.stream().map((id) -> ChildSpec.of(id, type, null).replicas(replicas)).toList())
             .join()
             .orThrow();
-        awaitConnected(ids);
+        await().during(WORK).until(() -> CONNECTED.containsAll(ids));
         return ids;
     }
 

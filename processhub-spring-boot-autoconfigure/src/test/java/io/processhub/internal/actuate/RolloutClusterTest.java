@@ -46,6 +46,9 @@ class RolloutClusterTest {
 
     private static final int CHILDREN = 12;
 
+    /** Outlasts the second after which a child with heartbeats has worked. */
+    private static final Duration WORK = Duration.ofMillis(1500);
+
     /** The version on which each child is connected. */
     private static final Map<String, String> CONNECTED = new ConcurrentHashMap<>();
 
@@ -158,7 +161,7 @@ class RolloutClusterTest {
                 .toList())
             .join()
             .orThrow();
-        await().until(() -> CONNECTED.size() == CHILDREN);
+        await().during(WORK).until(() -> CONNECTED.size() == CHILDREN);
         return first;
     }
 
