@@ -23,11 +23,11 @@ import java.util.stream.Stream;
  *
  * <h2>Delayed removals</h2>
  * <p>
- * With {@code processhub.sources.keep-removed}, missing children are paused at once,
- * however many they are. The first poll after that time stops them, unless
+ * If {@code processhub.sources.keep-removed} is set, missing children are paused at once,
+ * however many they are. The first poll after that period stops them, unless
  * {@code processhub.sources.max-stopped-share} is 0. If any source returns such a child
- * before, it continues with its state. A durable child's time survives restarts, and is
- * stored in the metadata entry {@code processhub.missing-since}.
+ * earlier, it resumes with its state. For a durable child, the period survives restarts.
+ * Its start is in the metadata entry {@code processhub.missing-since}.
  * <p>
  * Without that property, there are two cases in which children stop only once they are
  * missing from three consecutive polls:

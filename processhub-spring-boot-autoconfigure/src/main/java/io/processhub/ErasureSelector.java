@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A later call or message creates a new entity, even if it comes from a thread or child
  * that has only been passed the ID. A call that only reads does not make the erasure
- * fail, but leaves an empty row with the ID until its entity is passivated. A member that
- * returns from a freeze can briefly insert an empty row for a call that it had already
+ * fail, but leaves an empty row with the ID until its entity is passivated. After a long
+ * JVM pause, a member can briefly insert an empty row for a call that it had already
  * received.
  *
  * <h2>Messages from senders that stay</h2>

@@ -357,8 +357,8 @@ public interface HubChildOperations {
     /**
      * Restart a child on the member that holds it, and reset its failure count. A parked
      * child gets another attempt, a child that is waiting for a restart starts
-     * immediately, and a running child is stopped first. All its replicas restart. If its
-     * type has a start limit, each keeps running until its turn.
+     * immediately, and a running child is stopped first. All replicas restart. Under a
+     * start limit, each runs until the limit permits its restart.
      * <p>
      * This method returns immediately. The state and incarnation of the child's
      * {@link Claim} show the progress.

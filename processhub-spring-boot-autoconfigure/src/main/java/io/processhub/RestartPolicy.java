@@ -17,8 +17,8 @@ import java.time.Duration;
  * For example, a child whose connection attempts each time out after 60 seconds keeps
  * backing off, whereas a feed that is disconnected every five minutes reconnects at once.
  * To back off from failures that take longer than two minutes, raise {@code within}. If
- * the type has a {@linkplain HubProcess#heartbeatTimeout() heartbeat timeout}, a run was
- * instead healthy if it sent a heartbeat and lasted a second.
+ * the type has a {@linkplain HubProcess#heartbeatTimeout() heartbeat timeout}, a healthy
+ * run needs only a heartbeat and a duration of one second.
  * <p>
  * <strong>Quarantine.</strong> A crashed member cannot report the cause, so the hub
  * counts for each child how many members were lost in a row while they ran it. Two losses

@@ -29,21 +29,21 @@ import org.springframework.context.Lifecycle;
  * {@link HealthIndicator} for a hub on this member. The status is:
  * <ul>
  * <li>{@code UP} while this member may run children.</li>
- * <li>{@code OUT_OF_SERVICE} while this member has no quorum, has not shown that it can
- * do the work of the others, its TLS settings keep it out of the cluster, or the hub is
- * not running.</li>
+ * <li>{@code OUT_OF_SERVICE} while this member has no quorum, has an unproven child type
+ * (see below), its TLS settings keep it out of the cluster, or the hub is not
+ * running.</li>
  * <li>{@code DOWN} if the hub has lost its cluster while the application is still
  * running. The application must then be restarted.</li>
  * </ul>
  * <p>
  * A child type is <em>unproven</em> if it was working on another member when this one
- * joined, and has not worked here. A child has worked if it completes, sends a heartbeat
- * and runs for a second, or, without heartbeats, is active for 10 seconds.
+ * joined, and has not worked here. A child has worked once it has completed, or has sent
+ * a heartbeat and run for a second. Without heartbeats, it must be active for 10 seconds.
  * <p>
- * In the readiness group, an unproven type takes the member out of service, unless the
- * member receives none of its children. It requests none that is temporary, and none
- * while moves are paused. Outside that group, the type does so only while
- * {@code failing-share} of its active replicas on this member are parked or keep failing.
+ * In the readiness group, the member requests children of each unproven type, except
+ * temporary ones or while moves are paused. It is out of service while it has or awaits
+ * one. Outside that group, it is out of service only while {@code failing-share} of the
+ * type's active replicas here are parked or keep failing.
  * <p>
  * Under the {@code database} strategy, a member is also {@code OUT_OF_SERVICE} if it has
  * neither received the votes of all voters nor committed to the database for half of
@@ -229,8 +229,7 @@ public final class HubHealthIndicator implements HealthIndicator {
         boolean waits = beginProbation();
         Set<String> types = local.unprovenTypes();
         if (types == null) {
-            return Optional.of("this member is still finding out which children work on the others")
-                .filter((_) -> waits);
+            return Optional.of("this member is still checking which child types work elsewhere").filter((_) -> waits);
         }
         this.proven = types.isEmpty();
         return types.stream()

@@ -3,8 +3,8 @@ package io.processhub.support;
 /**
  * Scales tests for the long run. A regular build uses the small sizes. {@code .ci/long}
  * sets {@code -Dprocesshub.long=10}, which selects the large sizes and runs ten times as
- * many seeds. It runs only tests that are tagged {@code scaled} or {@code long}, and the
- * simulations.
+ * many seeds (five times as many for the simulations). It runs only tests that are tagged
+ * {@code scaled} or {@code long}, and the simulations.
  */
 public final class LongRun {
 

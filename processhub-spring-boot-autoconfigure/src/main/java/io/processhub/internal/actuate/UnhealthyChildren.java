@@ -114,10 +114,10 @@ public final class UnhealthyChildren {
             return null;
         }
         String error = claims.stream().map(Claim::error).filter(Objects::nonNull).findFirst().orElse(null);
-        String cause = claims.isEmpty() ? "None has moved here yet; the log of their members shows what delays a move."
+        String cause = claims.isEmpty() ? "No such child has moved here yet. The other members log the cause."
                 : (error != null)
                         ? failed + " of the " + claims.size() + " here are parked or keep failing. Error: " + error
-                        : "It needs a heartbeat, or 10 s without a failure if the type has no heartbeatTimeout.";
+                        : "A child must send a heartbeat, or run for 10 s if the type has no heartbeatTimeout.";
         return "no child of type '" + type
                 + "' has worked on this member, although the type was working on others when it joined. " + cause;
     }

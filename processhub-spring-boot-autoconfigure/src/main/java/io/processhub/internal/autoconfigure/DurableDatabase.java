@@ -90,7 +90,7 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
                     PREFIX + ".store is jdbc, but the DataSource's user is not allowed to read the tables "
                             + tables.prefix() + "CHILD and " + tables.prefix() + "STATE: " + ex.getMessage() + ".",
                     SchemaCheck.adviseOnSchema(database, tables.prefix() + "CHILD")
-                            + "Grant this user select, insert, update and delete on both tables if they are your own.",
+                            + "If they are this application's tables, grant select, insert, update and delete.",
                     ex);
         }
         return new DurableDatabase(database, connections, tables, limit,
@@ -120,7 +120,7 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
             throw new HubStartException(
                     "The DataSource's user is not allowed to read the table " + table + ": " + ex.getMessage() + ".",
                     SchemaCheck.adviseOnSchema(this.source, table)
-                            + "Grant this user select, insert, update and delete on the table if it is your own.",
+                            + "If it is this application's table, grant select, insert, update and delete.",
                     ex);
         }
         catch (DataAccessResourceFailureException | IllegalStateException ex) {

@@ -418,7 +418,7 @@ final class SourceLoop {
         String reason = "they are paused, and keep their states for " + this.settings.keepRemoved().toSeconds()
                 + " s (processhub.sources.keep-removed)";
         if (paused > 0) {
-            log.info("Source {} no longer returns {} children; {}", this.name, paused, reason);
+            log.info("Source {} omitted {} of its children; {}", this.name, paused, reason);
         }
         if (this.missing.areTooMany(gone.size() - kept.expired().size(), all)) {
             reportProblem(all, gone.size() - kept.expired().size(), reason, null);
@@ -456,8 +456,8 @@ final class SourceLoop {
                         this.name, all, failure);
             }
             else {
-                log.warn("Source {} no longer returns {} children, but they are not stopped yet: {}", this.name,
-                        missing, reason);
+                log.warn("Source {} omitted {} of its children, which are not stopped yet: {}", this.name, missing,
+                        reason);
             }
             this.events.accept(new ProcessHubEvent.SourceDoubted(this.name, all, missing, reason));
         }
