@@ -358,7 +358,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     void checkHeartbeat(long nanos) {
         if (this.heartbeats != null && !this.silent && hasActiveRole() && thread().getState() != Thread.State.NEW
                 && this.executionState.phase() == ExecutionState.Phase.RUNNING && !this.executionState.mayBeFenced()
-                && !this.work.holdsSections() && this.heartbeats.advance(nanos)) {
+                && !this.work.holdsSections() && !this.acting.loader().isLoading() && this.heartbeats.advance(nanos)) {
             timeOut();
         }
     }

@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.LongConsumer;
 
 import io.processhub.ChildStateException;
@@ -154,6 +155,12 @@ public final class StateLoader {
         this.loaded = state;
         this.lastOpening = null;
         return state;
+    }
+
+    /** Return whether a thread waits for the store in {@link #load}. */
+    public boolean isLoading() {
+        CompletionStage<?> opening = (this.prefetched == null) ? this.lastOpening : null;
+        return opening != null && opening.toCompletableFuture().state() != Future.State.SUCCESS;
     }
 
     public @Nullable ChildState loaded() {

@@ -24,8 +24,10 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.RestartPolicy;
 import io.processhub.Role;
+import io.processhub.State;
 import io.processhub.restart.ExitReason;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import io.processhub.support.WebMember;
 import io.processhub.test.ChildTestKit;
 import org.junit.jupiter.api.AfterEach;
@@ -126,6 +128,27 @@ class HeartbeatClusterTest {
         await().until(() -> STUBBORN_RUNS.get() == 2);
         assertThat(child("stubborn").at("/failures/0/error").asString()).contains("no heartbeat");
         RELEASE.release(100);
+    }
+
+    @Tag("long")
+    @Test
+    void waitingForTheStateDoesNotCountAsSilence(CapturedOutput output) {
+        try (TestDatabase database = TestDatabase.postgres();
+                TestApplications cluster = TestApplications.withPreset(database.url(),
+                        "processhub.durability.initialize-schema=always")) {
+            WebMember member = WebMember.startWith(Durable.class, cluster);
+            await().until(() -> member.hub().quorum().held());
+            database.jdbc().execute("alter table processhub_state add constraint outage check (child_key <> 'cursor')");
+
+            member.hub().start(ChildSpec.of("cursor", Cursor.class)).join().orThrow();
+
+            await().during(Duration.ofSeconds(10)).until(() -> {
+                assertThat(output).doesNotContain("no heartbeat");
+                return Cursor.RUNS.get() == 0;
+            });
+            database.jdbc().execute("alter table processhub_state drop constraint outage");
+            await().until(() -> Cursor.RUNS.get() > 0 && output.getAll().contains("no heartbeat"));
+        }
     }
 
     @Tag("long")
@@ -247,6 +270,25 @@ class HeartbeatClusterTest {
 
     @Import({ Feed.class, Stubborn.class, TimingOut.class, Relapsing.class, BrokenStandby.class, Batches.class })
     static class Children {
+
+    }
+
+    @Import({ TestApplications.Database.class, Cursor.class })
+    static class Durable {
+
+    }
+
+    /** Hangs once its state has been loaded. */
+    @HubProcess(value = "cursor", heartbeatTimeout = "1s")
+    record Cursor(State<Long> position) implements ChildProcess<Void> {
+
+        static final AtomicInteger RUNS = new AtomicInteger();
+
+        @Override
+        public void run(ChildContext<Void> child) throws InterruptedException {
+            RUNS.incrementAndGet();
+            child.sleep(Duration.ofDays(1));
+        }
 
     }
 
