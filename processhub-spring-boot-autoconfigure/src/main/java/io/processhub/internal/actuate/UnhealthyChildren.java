@@ -107,7 +107,7 @@ public final class UnhealthyChildren {
         List<Claim> claims = this.active.getOrDefault(type, List.of());
         // A quarantined child is suspected of crashing another member, not this one.
         long failed = claims.stream()
-            .filter((claim) -> FailureMark.isOn(claim.error())
+            .filter((claim) -> FailureMark.isOn(claim.error()) && !FailureMark.isWorking(claim.error())
                     || claim.state() == Claim.State.FAILED && !QuarantineMark.isQuarantined(claim))
             .count();
         if (!waits && (failed == 0 || failed < share * claims.size())) {

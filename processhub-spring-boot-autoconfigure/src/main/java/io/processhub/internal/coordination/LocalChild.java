@@ -678,7 +678,9 @@ final class LocalChild {
         this.failing = this.phase == ChildPhase.WAITING && failures().isBackingOff(role());
         boolean relapses = this.phase == ChildPhase.WAITING && reason instanceof ExitReason.Failed
                 && failures().keepsRelapsing(role(), Duration.between(runningSince(now), now));
-        this.error = (this.failing || relapses) ? FailureMark.addTo(Objects.requireNonNull(this.error)) : this.error;
+        boolean healthy = failures().in(role()).consecutiveRestarts() == 1;
+        this.error = (this.failing || relapses) ? FailureMark.addTo(Objects.requireNonNull(this.error), healthy)
+                : this.error;
         return decision;
     }
 

@@ -27,6 +27,7 @@ import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.registry.Registry;
+import io.processhub.internal.restart.FailureMark;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,9 +137,9 @@ final class Probation {
     }
 
     /**
-     * A child is working if it reports no failure, and its type has worked before. That
-     * excludes the first attempts in a new cluster. The previous release does not report
-     * which types have worked.
+     * A child is working if it reports no failure or its last run was healthy, and its
+     * type has worked before. That excludes the first attempts in a new cluster. The
+     * previous release does not report which types have worked.
      * @return whether this member knows enough of the hub
      */
     private boolean findCandidates() {
@@ -150,7 +151,7 @@ final class Probation {
         this.registry.view().forEach((row) -> {
             String type = row.spec().type();
             Claim claim = (row.isRemoved() || row.isPaused()) ? null : row.active().orElse(null);
-            if (claim != null && claim.state() == Claim.State.RUNNING && claim.error() == null
+            if (claim != null && claim.state() == Claim.State.RUNNING && FailureMark.isWorking(claim.error())
                     && membership.isPresent(claim.member()) && !ChildTraits.of(row.key()).neverOverlaps()
                     && membership.self().canRun(row.spec())
                     && (worked.contains(type) || !membership.profile(claim.member()).movesRoles())) {

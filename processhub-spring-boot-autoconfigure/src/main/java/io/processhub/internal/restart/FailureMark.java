@@ -16,13 +16,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FailureMark {
 
-    private static final String PREFIX = "Failing repeatedly: ";
+    private static final String PREFIX = "Failing repeatedly";
+
+    private static final String AFTER_HEALTHY_RUNS = PREFIX + " after healthy runs";
 
     private FailureMark() {
     }
 
-    public static String addTo(String error) {
-        return isOn(error) ? error : PREFIX + error;
+    /** Mark an error, and state whether the run that it ended has reset the backoff. */
+    public static String addTo(String error, boolean healthyRun) {
+        return isOn(error) ? error : (healthyRun ? AFTER_HEALTHY_RUNS : PREFIX) + ": " + error;
+    }
+
+    /**
+     * Return whether a running replica with this error counts as working. The error of a
+     * feed that is disconnected every few minutes never clears, although the feed works.
+     */
+    public static boolean isWorking(@Nullable String error) {
+        return error == null || error.startsWith(AFTER_HEALTHY_RUNS);
     }
 
     public static boolean isOn(@Nullable String error) {

@@ -83,7 +83,7 @@ class SlowFailuresTest {
     void childThatKeepsFailingAfterHealthyRunsIsMarkedUntilItHasOutlastedThem() {
         assertThat(failAfter(130, 130, 130)).containsOnly(100);
         pass(259);
-        assertThat(error()).isEqualTo("Failing repeatedly: boom");
+        assertThat(error()).isEqualTo("Failing repeatedly after healthy runs: boom");
         pass(1);
         assertThat(error()).isNull();
     }

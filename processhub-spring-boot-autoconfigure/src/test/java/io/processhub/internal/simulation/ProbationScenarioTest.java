@@ -9,6 +9,7 @@ import io.processhub.internal.quorum.LoneVoterArbiter;
 import io.processhub.restart.ExitReason;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,7 +36,7 @@ class ProbationScenarioTest {
     @ParameterizedTest
     @CsvSource({ "2, 30, 1", "2, 30, 2", "2, 1, 1", "3, 3, 1", "3, 1, 2" })
     void successorsThatJoinTogetherAllBecomeReady(int count, int children, int replicas) {
-        startRelease(children, replicas);
+        startRelease(3, children, replicas);
         this.simulation.upstream().takeConnections();
 
         List<SimNode> successors = join("2", count);
@@ -48,7 +49,7 @@ class ProbationScenarioTest {
     @ParameterizedTest
     @ValueSource(ints = { 1, 5 })
     void permanentChildThatReturnsHasWorkedUnlessItReturnsAtOnce(int seconds) {
-        startRelease(30, 1);
+        startRelease(3, 30, 1);
         SimNode successor = join("2", 1).getFirst();
 
         for (int i = 0; i < 40 / seconds; i++) {
@@ -65,7 +66,7 @@ class ProbationScenarioTest {
     @ValueSource(booleans = { false, true })
     void childThatEndsDirectlyAfterAHeartbeatHasWorkedUnlessItFails(boolean fails) {
         this.simulation.setup().useHeartbeats();
-        startRelease(30, 2);
+        startRelease(3, 30, 2);
         SimNode successor = join("2", 1).getFirst();
 
         for (int i = 0; i < 50; i++) {
@@ -80,9 +81,62 @@ class ProbationScenarioTest {
         assertThat(successor.isProven()).isEqualTo(!fails);
     }
 
-    private void startRelease(int children, int replicas) {
+    @ParameterizedTest
+    @CsvSource({ "true, 60, true", "true, 60, false", "false, 300, true", "false, 300, false" })
+    void childrenThatReconnectRegularlyDecideWhetherASuccessorIsReady(boolean heartbeats, int seconds, boolean broken) {
+        List<SimNode> old = startReconnecting(heartbeats, seconds, 1);
+        this.simulation.upstream().refuse(old, (node) -> broken && !old.contains(node));
+
+        SimNode successor = join("2", 1).getFirst();
+        run(25);
+
+        assertThat(successor.isProven()).isEqualTo(!broken);
+    }
+
+    @Test
+    void outageOfChildrenThatReconnectRegularlyDoesNotHaltTheRollout() {
+        List<SimNode> old = startReconnecting(true, 60, 1);
+        this.simulation.upstream().refuse(old, (_) -> true);
+        run(30);
+
+        SimNode successor = join("2", 1).getFirst();
+        run(5);
+
+        assertThat(successor.isProven()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "true, 60", "false, 300" })
+    void newMemberReceivesTheRolesOfChildrenThatReconnectRegularly(boolean heartbeats, int seconds) {
+        startReconnecting(heartbeats, seconds, 2);
+
+        SimNode next = this.simulation.join();
+        run(seconds - 10);
+
+        assertThat(next.active()).hasSizeGreaterThanOrEqualTo(10);
+    }
+
+    /** Start children whose error never clears, because each connection is closed. */
+    private List<SimNode> startReconnecting(boolean heartbeats, int seconds, int replicas) {
+        if (heartbeats) {
+            this.simulation.setup().useHeartbeats();
+        }
+        startRelease(1, 30, replicas);
+        for (int i = 0; i < 4; i++) {
+            run(seconds);
+            disconnect();
+        }
+        run(5);
+        return List.copyOf(this.simulation.alive());
+    }
+
+    private void disconnect() {
+        this.simulation.alive().forEach((node) -> List.copyOf(node.active().keySet()).forEach(node.children()::fail));
+    }
+
+    private void startRelease(int members, int children, int replicas) {
         this.simulation.setup().deploy("1");
-        this.simulation.formCluster(3);
+        this.simulation.formCluster(members);
         this.simulation.client()
             .start(this.simulation.alive().getFirst(),
                     IntStream.range(0, children)
