@@ -149,8 +149,10 @@ class RecipesClusterTest {
     }
 
     private static void awaitAlarm(String id, String time) {
-        await().untilAsserted(() -> assertThat(Reporting.contexts).hasEntrySatisfying(id,
-                (child) -> assertThat(child.alarm()).contains(Instant.parse(time))));
+        // The context is captured early, and rejects alarm() until its bean exists.
+        await().ignoreException(IllegalStateException.class)
+            .untilAsserted(() -> assertThat(Reporting.contexts).hasEntrySatisfying(id,
+                    (child) -> assertThat(child.alarm()).contains(Instant.parse(time))));
     }
 
     @Test
