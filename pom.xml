@@ -511,7 +511,7 @@
             <configuration>
               <skip>${maven.deploy.skip}</skip>
               <doclint>none</doclint>
-              <excludePackageNames>io.processhub.internal:io.processhub.internal.*:io.processhub.hazelcast.map</excludePackageNames>
+              <excludePackageNames>io.processhub.internal:io.processhub.internal.*</excludePackageNames>
               <quiet>true</quiet>
             </configuration>
             <executions>

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
+import io.processhub.internal.Succession;
+
 /**
  * Computes the owners of children from the strategies of a hub, without changing
  * anything. It may be used from any thread.
@@ -29,7 +31,7 @@ public record Ownership(DistributionStrategy distribution, RedundancyStrategy re
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members) {
         int copies = Math.max(1, this.redundancy.copies(members.size()));
         return this.distribution.owners(specs,
-                new PlannedContext(acceptingMembers(members), copies, this.registry, this.loads));
+                new PlannedContext(Succession.taking(members), copies, this.registry, this.loads));
     }
 
     /**
@@ -39,12 +41,7 @@ public record Ownership(DistributionStrategy distribution, RedundancyStrategy re
      * them
      */
     public Map<MemberId, Double> shares(List<Member> members) {
-        return this.distribution.shares(acceptingMembers(members));
-    }
-
-    @SuppressWarnings("deprecation")
-    private static List<Member> acceptingMembers(List<Member> members) {
-        return Succession.taking(members);
+        return this.distribution.shares(Succession.taking(members));
     }
 
     /**
@@ -60,7 +57,7 @@ public record Ownership(DistributionStrategy distribution, RedundancyStrategy re
         List<ChildSpec> specs = children.stream().map(ChildRecord::spec).toList();
         List<Member> after = change.applyTo(members);
         Map<ChildKey, List<Member>> owners = owners(specs, after);
-        List<Member> taking = acceptingMembers(after);
+        List<Member> taking = Succession.taking(after);
         List<MemberId> keeping = after.stream()
             .filter((member) -> !member.isLeaving() && !taking.contains(member))
             .map(Member::id)

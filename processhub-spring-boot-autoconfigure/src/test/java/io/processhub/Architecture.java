@@ -36,7 +36,6 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
-import io.processhub.durability.UnsupportedDatabaseException;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.message.DeliveryRules;
 import io.processhub.internal.message.MessageWait;
@@ -176,15 +175,9 @@ final class Architecture {
         return name.isEmpty() ? ROOT : ROOT + "." + name;
     }
 
-    /**
-     * An API package and its counterpart under {@code internal} form one module. The
-     * dialects' public exception belongs to them.
-     */
+    /** An API package and its counterpart under {@code internal} form one module. */
     static String moduleOf(JavaClass type) {
-        return type.getPackageName()
-            .replace(ROOT + ".internal", ROOT)
-            .replace(".durability",
-                    type.isEquivalentTo(UnsupportedDatabaseException.class) ? ".store.jdbc.dialect" : ".store.jdbc");
+        return type.getPackageName().replace(ROOT + ".internal", ROOT).replace(".durability", ".store.jdbc");
     }
 
     private static DescribedPredicate<JavaClass> under(String name) {

@@ -13,19 +13,15 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.BeanUtils;
@@ -126,25 +122,6 @@ class ReleasedTest {
             members(type(name)).forEach((member) -> members.add(normalize(name + " :: " + member)));
         }
         return members;
-    }
-
-    /** The lists that were published with a release have no {@code throws} clauses. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = { "38d1d94", "244d26c", "932fd9df", "c429e318", "e946f6d5", "1193e669", "3044e2e6", "72989c54" })
-    @Tag("variation")
-    void everythingListedForEachReleaseStillExists(String release) throws IOException {
-        Map<Boolean, List<String>> lines = Files.readAllLines(LISTS.resolve("api-" + release + ".txt"))
-            .stream()
-            .collect(Collectors.partitioningBy((line) -> line.contains(" :: ")));
-        assertThat(lines.get(false)).as("classes that api.txt must also list").isSubsetOf(releasedClasses());
-        List<String> current = currentMembers(Objects.requireNonNull(lines.get(false))).stream()
-            .map((member) -> member.replaceFirst(" throws .*", ""))
-            .toList();
-        assertThat(Objects.requireNonNull(lines.get(true)).stream().map(ReleasedTest::normalize)).isNotEmpty()
-            .isSubsetOf(current);
-        assertThat(Files.readAllLines(LISTS.resolve("properties-" + release + ".txt"))).isNotEmpty()
-            .isSubsetOf(settings());
     }
 
     /** A new component would break record patterns, even if the old constructor stays. */

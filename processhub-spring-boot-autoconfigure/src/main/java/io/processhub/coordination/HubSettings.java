@@ -8,6 +8,8 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
 import io.processhub.RestartPolicy;
 import io.processhub.SynchronizationStrategy;
+import io.processhub.internal.coordination.LeaseSettings;
+import io.processhub.internal.coordination.RecoverySettings;
 import io.processhub.internal.protocol.SharedSettings;
 
 /**

@@ -43,13 +43,13 @@ public record HazelcastSettings(String clusterName, String bindAddress, int port
         TCP,
 
         /**
-         * Join the members in a directory that is added with {@link HazelcastDiscovery}.
+         * Join the members that a database or a discovery client lists.
          */
         DIRECTORY,
 
         /**
-         * Join the pods that {@link HazelcastDiscovery} is configured to find. Startup
-         * fails if the port is in use.
+         * Join the pods that Kubernetes discovery is configured to find. Startup fails if
+         * the port is in use.
          */
         KUBERNETES;
 

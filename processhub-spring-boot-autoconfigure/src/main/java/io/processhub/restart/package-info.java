@@ -1,5 +1,5 @@
 /**
- * Types that describe why a child ended and whether it is restarted.
+ * The reasons why a child ends.
  */
 @NullMarked
 package io.processhub.restart;

@@ -28,6 +28,7 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.test.ConcurrentStartup;
+import io.processhub.internal.test.FreePorts;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;

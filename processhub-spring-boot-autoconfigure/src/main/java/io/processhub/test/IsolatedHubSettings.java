@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 
 import io.processhub.internal.autoconfigure.TestRows;
 import io.processhub.internal.autoconfigure.properties.ClusterProperties;
+import io.processhub.internal.test.FreePorts;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;

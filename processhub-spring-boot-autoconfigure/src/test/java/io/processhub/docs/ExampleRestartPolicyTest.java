@@ -7,9 +7,9 @@ import java.time.Instant;
 
 import io.processhub.RestartPolicy;
 import io.processhub.internal.autoconfigure.properties.RestartProperties;
+import io.processhub.internal.restart.RestartDecision;
+import io.processhub.internal.restart.RestartHistory;
 import io.processhub.restart.ExitReason;
-import io.processhub.restart.RestartDecision;
-import io.processhub.restart.RestartHistory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

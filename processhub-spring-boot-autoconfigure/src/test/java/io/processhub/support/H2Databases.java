@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.runtime.Arbiter;
+import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcArbiter;
 import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import org.h2.jdbcx.JdbcConnectionPool;

@@ -11,7 +11,7 @@ import java.util.concurrent.Future;
 
 import javax.sql.DataSource;
 
-import io.processhub.durability.DurableTables;
+import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.support.PreviousRelease;
 import io.processhub.support.TestDatabase;
 import liquibase.Scope;

@@ -14,7 +14,7 @@ import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
-import io.processhub.test.FreePorts;
+import io.processhub.internal.test.FreePorts;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.GeneratedValue;

@@ -14,7 +14,7 @@ class SampleArchitectureTest {
     void sampleAndItsTestsUseOnlyTheApi() {
         noClasses().should()
             .dependOnClassesThat()
-            .resideInAnyPackage("io.processhub.internal..", "io.processhub.hazelcast.map")
+            .resideInAPackage("io.processhub.internal..")
             .check(new ClassFileImporter().importPackagesOf(SampleApplication.class));
     }
 

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 import io.processhub.examples.chat.ChatApplication;
+import io.processhub.internal.test.FreePorts;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TestJvm;
 import io.processhub.support.Timings;
-import io.processhub.test.FreePorts;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

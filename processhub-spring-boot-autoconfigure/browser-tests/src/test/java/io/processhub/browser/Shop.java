@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.test.FreePorts;
 import io.processhub.support.TestCluster;
-import io.processhub.test.FreePorts;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;

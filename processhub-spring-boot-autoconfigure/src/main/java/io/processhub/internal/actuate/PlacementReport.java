@@ -10,7 +10,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Placement;
 import io.processhub.Role;
-import io.processhub.Succession;
+import io.processhub.internal.Succession;
 import io.processhub.internal.protocol.Pauses;
 import io.processhub.internal.restart.QuarantineMark;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +102,6 @@ final class PlacementReport {
                 + (placement.members().isEmpty() ? "" : "; the child is bound to " + placement.members()) + ".";
     }
 
-    @SuppressWarnings("deprecation")
     private String explainPlacement(Claim claim, List<MemberId> owners, boolean hasStandby) {
         MemberId holder = claim.member();
         String here = ((claim.role() == Role.PASSIVE) ? "A standby is on " : "The child is on ") + holder;

@@ -7,7 +7,7 @@ import java.util.Locale;
 
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.coordination.HubSettings;
-import io.processhub.coordination.LeaseSettings;
+import io.processhub.internal.coordination.LeaseSettings;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 
 /**

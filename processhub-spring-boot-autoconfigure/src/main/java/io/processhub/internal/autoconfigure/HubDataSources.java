@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
-import io.processhub.durability.DurableTables;
 import io.processhub.durability.ProcessHubDataSource;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.dialect.Dialects;
 import io.processhub.internal.store.jdbc.session.HubConnectionPool;
 import io.processhub.internal.store.jdbc.session.PrimaryServer;

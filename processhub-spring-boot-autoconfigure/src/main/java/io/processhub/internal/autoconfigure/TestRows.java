@@ -7,8 +7,8 @@ import java.util.function.BooleanSupplier;
 
 import javax.sql.DataSource;
 
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.store.jdbc.DurableTables;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.DisposableBean;

@@ -1,7 +1,7 @@
 package io.processhub.internal.coordination;
 
 import io.processhub.Claim;
-import io.processhub.restart.RestartDecision;
+import io.processhub.internal.restart.RestartDecision;
 
 /** The lifecycle phase of a {@link LocalChild}. */
 enum ChildPhase {

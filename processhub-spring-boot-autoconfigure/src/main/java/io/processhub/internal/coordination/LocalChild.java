@@ -17,9 +17,9 @@ import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.registry.MapCalls;
 import io.processhub.internal.restart.FailureMark;
 import io.processhub.internal.restart.QuarantineMark;
+import io.processhub.internal.restart.RestartDecision;
+import io.processhub.internal.restart.RestartHistory;
 import io.processhub.restart.ExitReason;
-import io.processhub.restart.RestartDecision;
-import io.processhub.restart.RestartHistory;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,10 +6,10 @@ import java.time.Instant;
 import io.processhub.ChildKey;
 import io.processhub.RestartPolicy;
 import io.processhub.Role;
+import io.processhub.internal.restart.RestartDecision;
+import io.processhub.internal.restart.RestartHistory;
 import io.processhub.internal.restart.RestartSummary;
 import io.processhub.restart.ExitReason;
-import io.processhub.restart.RestartDecision;
-import io.processhub.restart.RestartHistory;
 
 /**
  * The restart histories that apply to one replica. Failures in the active role belong to

@@ -24,8 +24,8 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.QuorumStatus;
 import io.processhub.internal.registry.Registry;
+import io.processhub.internal.restart.RestartDecision;
 import io.processhub.restart.ExitReason;
-import io.processhub.restart.RestartDecision;
 import org.jspecify.annotations.Nullable;
 
 /**

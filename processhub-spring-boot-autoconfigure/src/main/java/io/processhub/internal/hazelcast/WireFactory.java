@@ -6,13 +6,13 @@ import java.util.TreeMap;
 
 import com.hazelcast.nio.serialization.DataSerializableFactory;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
-import io.processhub.hazelcast.map.HigherEpochMergePolicy;
-import io.processhub.hazelcast.map.NewerStateMergePolicy;
 import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.hazelcast.bridge.StateBatch;
 import io.processhub.internal.hazelcast.bridge.Suspicion;
 import io.processhub.internal.hazelcast.map.DueAlarmPredicate;
 import io.processhub.internal.hazelcast.map.EntityScan;
+import io.processhub.internal.hazelcast.map.HigherEpochMergePolicy;
+import io.processhub.internal.hazelcast.map.NewerStateMergePolicy;
 import io.processhub.internal.hazelcast.map.ReadIfDifferent;
 import io.processhub.internal.hazelcast.map.RegistryBackupProcessor;
 import io.processhub.internal.hazelcast.map.RegistryBucket;

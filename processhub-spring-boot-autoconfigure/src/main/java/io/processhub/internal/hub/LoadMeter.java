@@ -7,7 +7,7 @@ import java.util.function.DoubleSupplier;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.processhub.LoadSampling;
-import io.processhub.distribution.LoadAverage;
+import io.processhub.internal.distribution.LoadAverage;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.CoordinatorInput;
 import jdk.management.VirtualThreadSchedulerMXBean;

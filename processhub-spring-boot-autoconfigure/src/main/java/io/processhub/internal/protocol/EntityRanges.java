@@ -15,7 +15,7 @@ import io.processhub.Json;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.distribution.ConsistentHashing;
-import io.processhub.distribution.TextHash;
+import io.processhub.internal.distribution.TextHash;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.Succession;
+import io.processhub.internal.Succession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,6 @@ final class Roster {
 
     private @Nullable Map<String, Member> byAddress;
 
-    @SuppressWarnings("deprecation")
     Roster(List<Member> members) {
         this.members = List.copyOf(members);
         this.taking = List.copyOf(Succession.taking(this.members));

@@ -12,7 +12,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
-import io.processhub.Succession;
+import io.processhub.internal.Succession;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.MembershipView;
@@ -223,7 +223,6 @@ public final class MembershipHandshake {
      * Cordon or uncordon this member. When it begins to accept children, also determine
      * which member it replaces in a rolling upgrade (see {@link Succession}).
      */
-    @SuppressWarnings("deprecation")
     public void cordon(boolean on) {
         List<Member> members = this.member.membership().members();
         change((self) -> on ? self.withStatus(Member.Status.CORDONED) : self.isUp() ? self
@@ -236,7 +235,6 @@ public final class MembershipHandshake {
      */
     private void updatePlace() {
         Member self = this.member.membership().self();
-        @SuppressWarnings("deprecation")
         String place = Succession.placeOf(self, this.member.membership().members());
         if (!place.equals(self.place())) {
             this.member.membership().change((member) -> member.withPlace(place));

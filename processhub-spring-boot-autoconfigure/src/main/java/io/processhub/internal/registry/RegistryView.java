@@ -23,7 +23,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.MemberId;
-import io.processhub.distribution.TextHash;
+import io.processhub.internal.distribution.TextHash;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Pauses;

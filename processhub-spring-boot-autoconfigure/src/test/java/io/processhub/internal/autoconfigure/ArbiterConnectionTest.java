@@ -12,10 +12,10 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.protocol.Effect.CallArbiter;
 import io.processhub.internal.runtime.Arbiter;
+import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.support.PostgresServer;
 import io.processhub.support.TestApplications;

@@ -14,10 +14,10 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.ChildKey;
-import io.processhub.durability.DurableTables;
-import io.processhub.durability.JdbcStates;
 import io.processhub.durability.ProcessHubDataSource;
 import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
+import io.processhub.internal.store.jdbc.DurableTables;
+import io.processhub.internal.store.jdbc.JdbcStates;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.H2Databases;

@@ -13,7 +13,6 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RestartPolicy;
 import io.processhub.StartResult;
 import io.processhub.coordination.HubSettings;
-import io.processhub.coordination.LeaseSettings;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;

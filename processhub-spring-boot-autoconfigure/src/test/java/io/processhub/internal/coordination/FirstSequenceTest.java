@@ -7,7 +7,6 @@ import java.util.List;
 
 import io.processhub.RestartPolicy;
 import io.processhub.coordination.HubSettings;
-import io.processhub.coordination.LeaseSettings;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;

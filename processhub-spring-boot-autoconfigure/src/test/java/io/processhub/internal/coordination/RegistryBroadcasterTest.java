@@ -19,7 +19,6 @@ import io.processhub.RestartPolicy;
 import io.processhub.Role;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.coordination.HubSettings;
-import io.processhub.coordination.LeaseSettings;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;

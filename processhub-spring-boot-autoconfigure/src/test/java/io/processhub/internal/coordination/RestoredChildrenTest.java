@@ -13,7 +13,6 @@ import io.processhub.ChildSpec;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.coordination.HubSettings;
-import io.processhub.coordination.RecoverySettings;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.protocol.Effect;

@@ -3,7 +3,6 @@ package io.processhub.internal.coordination;
 import java.time.Duration;
 import java.time.Instant;
 
-import io.processhub.coordination.RecoverySettings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

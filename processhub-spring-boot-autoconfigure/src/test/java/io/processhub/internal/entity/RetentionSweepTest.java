@@ -10,11 +10,11 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
 import io.processhub.internal.time.Time;
 import io.processhub.support.H2Databases;

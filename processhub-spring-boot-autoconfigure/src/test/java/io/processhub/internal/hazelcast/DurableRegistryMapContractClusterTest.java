@@ -8,11 +8,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
 import com.hazelcast.config.Config;
-import io.processhub.durability.DurableTables;
-import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.runtime.RegistryMapContract;
+import io.processhub.internal.store.jdbc.DurableTables;
+import io.processhub.internal.store.jdbc.JdbcRegistryStore;
 import io.processhub.support.H2Databases;
 import io.processhub.support.HazelcastMembers;
 import org.jspecify.annotations.NullUnmarked;

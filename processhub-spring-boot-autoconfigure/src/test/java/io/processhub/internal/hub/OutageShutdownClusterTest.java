@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.coordination.LeaseSettings;
+import io.processhub.internal.coordination.LeaseSettings;
 import io.processhub.support.Counters;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.TestApplications;

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.processhub.ProcessHubEvent;
-import io.processhub.coordination.LeaseSettings;
+import io.processhub.internal.coordination.LeaseSettings;
 import io.processhub.internal.metrics.HubMeters;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.partition.DatabaseArbiter;

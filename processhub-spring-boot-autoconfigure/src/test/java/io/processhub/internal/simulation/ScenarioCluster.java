@@ -14,8 +14,8 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.MigrationStrategy;
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.coordination.LeaseSettings;
 import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.coordination.LeaseSettings;
 import io.processhub.internal.protocol.Message;
 import io.processhub.migration.ColdSwap;
 

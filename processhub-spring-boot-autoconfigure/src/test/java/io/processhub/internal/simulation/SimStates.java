@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 import com.hazelcast.spi.merge.MergingValue;
 import io.processhub.ChildKey;
-import io.processhub.hazelcast.map.NewerStateMergePolicy;
+import io.processhub.internal.hazelcast.map.NewerStateMergePolicy;
 import io.processhub.internal.hazelcast.map.StateEntry;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCommand;

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.coordination.LeaseSettings;
+import io.processhub.internal.coordination.LeaseSettings;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.DatabaseArbiter;

@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 
-import io.processhub.durability.DurableTables;
+import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
 import io.processhub.internal.time.Time;
 import io.processhub.support.FrozenTime;

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
 import io.processhub.internal.time.Time;
 import io.processhub.runtime.StoredState;

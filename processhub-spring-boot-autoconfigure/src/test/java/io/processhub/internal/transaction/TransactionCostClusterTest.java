@@ -21,7 +21,7 @@ import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubException;
-import io.processhub.durability.DurableTables;
+import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Refused;

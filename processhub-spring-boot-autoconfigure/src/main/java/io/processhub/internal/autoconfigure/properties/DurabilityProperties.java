@@ -5,9 +5,9 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 
-import io.processhub.coordination.RecoverySettings;
-import io.processhub.durability.DurableTables;
+import io.processhub.internal.coordination.RecoverySettings;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
+import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcTransactionalStore;
 import org.jspecify.annotations.Nullable;
 

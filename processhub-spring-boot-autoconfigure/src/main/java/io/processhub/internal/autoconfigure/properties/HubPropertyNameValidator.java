@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-import io.processhub.hazelcast.HazelcastDiscovery;
+import io.processhub.internal.hazelcast.HazelcastDiscovery;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.Suggestion;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-import io.processhub.hazelcast.HazelcastDiscovery;
+import io.processhub.internal.hazelcast.HazelcastDiscovery;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;

@@ -11,7 +11,7 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RestartPolicy;
 import io.processhub.StateSerializer;
 import io.processhub.SynchronizationStrategy;
-import io.processhub.coordination.LeaseSettings;
+import io.processhub.internal.coordination.LeaseSettings;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;

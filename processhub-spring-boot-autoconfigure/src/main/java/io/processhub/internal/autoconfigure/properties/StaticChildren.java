@@ -12,7 +12,7 @@ import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.Placement;
 import io.processhub.RestartPolicy;
-import io.processhub.distribution.TextHash;
+import io.processhub.internal.distribution.TextHash;
 import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.type.ChildTypes;

@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.runtime.RejectedCommandsException;
 import org.jspecify.annotations.Nullable;
 

@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 
 import com.hazelcast.map.MapStore;
 import io.processhub.ChildRecord;
-import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.runtime.ChildTable;

@@ -17,7 +17,6 @@ import com.hazelcast.partition.PartitionService;
 import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.hazelcast.bridge.MapOperations;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.CoordinatorInput;

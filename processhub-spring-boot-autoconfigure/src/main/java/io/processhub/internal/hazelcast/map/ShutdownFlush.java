@@ -18,7 +18,6 @@ import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.core.LifecycleListener;
 import io.processhub.ChildKey;
-import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;

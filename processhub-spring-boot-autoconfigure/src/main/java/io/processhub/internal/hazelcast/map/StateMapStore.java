@@ -11,7 +11,6 @@ import java.util.concurrent.locks.LockSupport;
 
 import com.hazelcast.map.MapStore;
 import io.processhub.ChildKey;
-import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.size.Size;

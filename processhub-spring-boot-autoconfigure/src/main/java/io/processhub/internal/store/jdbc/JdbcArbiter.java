@@ -12,7 +12,6 @@ import java.util.concurrent.CompletionStage;
 import javax.sql.DataSource;
 
 import io.processhub.MemberId;
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Term;

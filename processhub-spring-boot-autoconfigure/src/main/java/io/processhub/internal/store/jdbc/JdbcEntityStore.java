@@ -20,7 +20,6 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.StateEnvelope;

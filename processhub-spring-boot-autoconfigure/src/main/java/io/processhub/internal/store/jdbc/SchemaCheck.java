@@ -6,11 +6,11 @@ import java.util.List;
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
-import io.processhub.durability.UnsupportedDatabaseException;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.internal.store.jdbc.dialect.Dialects;
 import io.processhub.internal.store.jdbc.dialect.SqlFailure;
+import io.processhub.internal.store.jdbc.dialect.UnsupportedDatabaseException;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.NotStoredException;
 import org.slf4j.Logger;

@@ -2,9 +2,9 @@
  * JDBC support for persisting children and their state in the application's database, so
  * that they survive a restart of all members. The same database can serve as the arbiter
  * ({@link JdbcArbiter}). The stores that build on this package are
- * {@link io.processhub.durability.JdbcRegistryStore} and
- * {@link io.processhub.durability.JdbcStates}. Tables written by any released version
- * remain readable.
+ * {@link io.processhub.internal.store.jdbc.JdbcRegistryStore} and
+ * {@link io.processhub.internal.store.jdbc.JdbcStates}. Tables written by any released
+ * version remain readable.
  * <p>
  * The stores in this package name no database vendor. They obtain connections from the
  * package {@code session}, and vendor-specific SQL from the package {@code dialect}.

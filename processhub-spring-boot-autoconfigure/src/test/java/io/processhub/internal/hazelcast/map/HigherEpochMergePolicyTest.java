@@ -9,7 +9,6 @@ import com.hazelcast.spi.merge.MergingValue;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
-import io.processhub.hazelcast.map.HigherEpochMergePolicy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

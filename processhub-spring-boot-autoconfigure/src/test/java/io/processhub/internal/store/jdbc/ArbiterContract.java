@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.processhub.MemberId;
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.Effect.CallArbiter;
 import io.processhub.internal.protocol.Term;

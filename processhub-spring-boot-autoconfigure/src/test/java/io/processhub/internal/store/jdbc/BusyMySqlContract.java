@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 import io.processhub.ChildKey;
-import io.processhub.durability.JdbcStates;
 import io.processhub.internal.store.jdbc.Notes.NoteApi;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.TestApplications;

@@ -10,7 +10,6 @@ import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.store.jdbc.Notes.NoteApi;
 import io.processhub.support.H2Databases;

@@ -7,8 +7,6 @@ import java.util.Set;
 import javax.sql.DataSource;
 
 import io.processhub.ChildRecord;
-import io.processhub.durability.DurableTables;
-import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.h2.jdbcx.JdbcConnectionPool;

@@ -7,7 +7,6 @@ import java.util.List;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.processhub.durability.DurableTables;
 import io.processhub.support.H2Databases;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;

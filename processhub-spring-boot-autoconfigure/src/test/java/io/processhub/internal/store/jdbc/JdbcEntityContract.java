@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.ConditionalEntityStore.Delete;

@@ -17,8 +17,6 @@ import io.processhub.Claim;
 import io.processhub.Json;
 import io.processhub.MemberId;
 import io.processhub.Role;
-import io.processhub.durability.DurableTables;
-import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import io.processhub.support.LongRun;

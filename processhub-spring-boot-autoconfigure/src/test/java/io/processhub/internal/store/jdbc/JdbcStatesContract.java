@@ -11,8 +11,6 @@ import java.util.concurrent.TimeoutException;
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
-import io.processhub.durability.DurableTables;
-import io.processhub.durability.JdbcStates;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.LongRun;

@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 import io.processhub.ErasureSelector;
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.store.ErasureStore.MessageRow;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;

@@ -22,7 +22,6 @@ import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.actuate.HubHealthIndicator;
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.store.Attachments;

@@ -14,8 +14,6 @@ import javax.sql.DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.durability.DurableTables;
-import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.session.HubConnectionPool;

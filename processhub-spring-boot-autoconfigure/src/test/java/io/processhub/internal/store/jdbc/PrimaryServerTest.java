@@ -16,7 +16,6 @@ import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.protocol.Effect.CallArbiter;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.store.jdbc.dialect.Sql;

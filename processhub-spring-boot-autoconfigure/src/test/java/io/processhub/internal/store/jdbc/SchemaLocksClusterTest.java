@@ -8,7 +8,6 @@ import java.util.concurrent.FutureTask;
 
 import javax.sql.DataSource;
 
-import io.processhub.durability.DurableTables;
 import io.processhub.support.Counters;
 import io.processhub.support.Counters.CounterApi;
 import io.processhub.support.TestApplications;

@@ -13,8 +13,6 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
-import io.processhub.durability.DurableTables;
-import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;

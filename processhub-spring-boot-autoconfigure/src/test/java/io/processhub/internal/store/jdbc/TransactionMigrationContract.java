@@ -19,7 +19,6 @@ import io.processhub.CallOptions;
 import io.processhub.HubMessage;
 import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.durability.DurableTables;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;

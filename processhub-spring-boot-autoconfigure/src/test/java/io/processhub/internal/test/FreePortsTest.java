@@ -1,4 +1,4 @@
-package io.processhub.test;
+package io.processhub.internal.test;
 
 import java.util.stream.IntStream;
 

@@ -1,4 +1,4 @@
-package io.processhub.restart;
+package io.processhub.internal.restart;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -9,8 +9,8 @@ import java.util.List;
 
 import io.processhub.RestartPolicy;
 import io.processhub.RestartPolicy.Mode;
-import io.processhub.internal.restart.RestartSummary;
 import io.processhub.internal.time.Backoff;
+import io.processhub.restart.ExitReason;
 
 /**
  * Tracks the restarts of one child. The delay grows with each restart, and is reset once

@@ -1,4 +1,4 @@
-package io.processhub.durability;
+package io.processhub.internal.store.jdbc.dialect;
 
 import java.io.Serial;
 

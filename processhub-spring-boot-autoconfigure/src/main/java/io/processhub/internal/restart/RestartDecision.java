@@ -1,7 +1,8 @@
-package io.processhub.restart;
+package io.processhub.internal.restart;
 
 import java.time.Duration;
 
+import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
 /** The action that the hub takes after an incarnation of a child has ended. */

@@ -1,4 +1,4 @@
-package io.processhub.distribution;
+package io.processhub.internal.distribution;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,4 +1,4 @@
-package io.processhub.coordination;
+package io.processhub.internal.coordination;
 
 import java.time.Duration;
 

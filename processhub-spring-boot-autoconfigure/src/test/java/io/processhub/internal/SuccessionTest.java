@@ -1,9 +1,11 @@
-package io.processhub;
+package io.processhub.internal;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import io.processhub.Member;
+import io.processhub.MemberId;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 @Tag("distribution")
 @Tag("upgrades")
-@SuppressWarnings("deprecation")
 class SuccessionTest {
 
     private static final Member A = member("a", "1", 10);

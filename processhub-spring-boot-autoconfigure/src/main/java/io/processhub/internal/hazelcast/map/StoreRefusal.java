@@ -1,4 +1,4 @@
-package io.processhub.hazelcast.map;
+package io.processhub.internal.hazelcast.map;
 
 import java.io.Serial;
 import java.util.Arrays;
@@ -17,7 +17,7 @@ public final class StoreRefusal extends RuntimeException implements SilentExcept
     private static final long serialVersionUID = 1L;
 
     /**
-     * The IDs of the children that caused the rejection, in a type that every release's
+     * The IDs of the children that caused the rejection, in a type that the
      * deserialization filter admits.
      */
     private final String[] children;

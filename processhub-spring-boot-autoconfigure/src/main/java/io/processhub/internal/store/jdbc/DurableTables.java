@@ -1,4 +1,4 @@
-package io.processhub.durability;
+package io.processhub.internal.store.jdbc;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
-import io.processhub.internal.store.jdbc.SchemaCheck;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.internal.store.jdbc.dialect.Dialects;
 import io.processhub.internal.store.jdbc.dialect.SqlFailure;

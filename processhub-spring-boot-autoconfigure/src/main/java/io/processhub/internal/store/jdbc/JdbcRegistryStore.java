@@ -1,4 +1,4 @@
-package io.processhub.durability;
+package io.processhub.internal.store.jdbc;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -10,7 +10,6 @@ import javax.sql.DataSource;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.store.WriteMonitor;
-import io.processhub.internal.store.jdbc.JdbcChildTable;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.internal.time.Time;
 import io.processhub.runtime.RegistryStore;

@@ -1,4 +1,4 @@
-package io.processhub.distribution;
+package io.processhub.internal.distribution;
 
 /** A 64-bit string hash that gives the same result on every member. */
 public final class TextHash {

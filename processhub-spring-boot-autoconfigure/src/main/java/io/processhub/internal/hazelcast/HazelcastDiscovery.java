@@ -1,4 +1,4 @@
-package io.processhub.hazelcast;
+package io.processhub.internal.hazelcast;
 
 import java.util.List;
 import java.util.Map;
@@ -10,7 +10,7 @@ import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.KubernetesConfig;
 import com.hazelcast.config.properties.PropertyDefinition;
 import com.hazelcast.kubernetes.HazelcastKubernetesDiscoveryStrategyFactory;
-import io.processhub.internal.hazelcast.DirectoryDiscoveryStrategy;
+import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.internal.runtime.MemberDirectory;
 
 /**

@@ -1,8 +1,10 @@
-package io.processhub;
+package io.processhub.internal;
 
 import java.util.ArrayList;
 import java.util.List;
 
+import io.processhub.DistributionStrategy;
+import io.processhub.Member;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +16,7 @@ import org.jspecify.annotations.Nullable;
  * receives the children that would have been placed on the old member and, when that
  * member leaves, the children that were running there. Most children therefore move only
  * once, rather than once for each joining member.
- *
- * @deprecated This class is an implementation detail and was never meant for
- * applications. A {@link DistributionStrategy} already receives only the members that
- * accept children, and can read {@link Member#place()}.
  */
-@Deprecated
 public final class Succession {
 
     private Succession() {

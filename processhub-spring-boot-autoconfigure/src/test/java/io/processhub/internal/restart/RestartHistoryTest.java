@@ -1,4 +1,4 @@
-package io.processhub.restart;
+package io.processhub.internal.restart;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import io.processhub.RestartPolicy;
 import io.processhub.RestartPolicy.Backoff;
 import io.processhub.RestartPolicy.Mode;
+import io.processhub.restart.ExitReason;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

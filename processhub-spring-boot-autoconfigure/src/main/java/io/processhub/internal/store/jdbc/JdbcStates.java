@@ -1,4 +1,4 @@
-package io.processhub.durability;
+package io.processhub.internal.store.jdbc;
 
 import java.sql.Types;
 import java.time.Duration;
@@ -11,7 +11,6 @@ import java.util.TreeSet;
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.store.jdbc.SchemaCheck;
 import io.processhub.internal.store.jdbc.dialect.Columns;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;

@@ -1,4 +1,4 @@
-package io.processhub.test;
+package io.processhub.internal.test;
 
 import java.io.IOException;
 import java.net.InetAddress;
