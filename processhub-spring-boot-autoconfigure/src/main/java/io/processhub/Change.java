@@ -2,7 +2,6 @@ package io.processhub;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * A hypothetical change to the members of a hub. Pass it to
@@ -67,7 +66,7 @@ public sealed interface Change {
         }
 
         private static Member joining(String name, double weight) {
-            return new Member(new MemberId(name), "", name, weight, Map.of(), Member.Status.UP);
+            return new Member(new MemberId(name), "", name).withWeight(weight);
         }
 
         @Override

@@ -87,18 +87,6 @@ public class ChildCallException extends ProcessHubException {
     }
 
     /**
-     * Create an exception for a failed call.
-     * @param key the ID of the child that was called
-     * @param reason the reason why the call failed
-     * @param message the detail message
-     * @param thrown the class name of the exception that the child threw, or {@code null}
-     * if it threw none
-     */
-    public ChildCallException(ChildKey key, Reason reason, String message, @Nullable String thrown) {
-        this(key, reason, message, thrown, false, false);
-    }
-
-    /**
      * Create an exception for a failed call about which more is known than its reason
      * implies.
      * @param key the ID of the child that was called

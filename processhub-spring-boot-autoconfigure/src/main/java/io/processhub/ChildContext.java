@@ -167,9 +167,7 @@ public interface ChildContext<A extends @Nullable Object> {
      * {@code processhub.max-state-size}, or if this method waits and the write is not
      * confirmed. An active child then restarts from the stored state.
      */
-    default void save(Object state) {
-        throw new UnsupportedOperationException("save");
-    }
+    void save(Object state);
 
     /**
      * {@linkplain #save Save} the state and wait for the confirmation, even within a
@@ -179,9 +177,7 @@ public interface ChildContext<A extends @Nullable Object> {
      * @param state the state to save
      * @throws ChildStateException for the same reasons as {@link #save}
      */
-    default void saveAndWait(Object state) {
-        throw new UnsupportedOperationException("saveAndWait");
-    }
+    void saveAndWait(Object state);
 
     /**
      * Set the child's only alarm, replacing any earlier one. The hub invokes
@@ -193,18 +189,14 @@ public interface ChildContext<A extends @Nullable Object> {
      * or is not the only active replica, if a member of the cluster is too old to support
      * alarms, or if this method waits and the write is not confirmed
      */
-    default void setAlarm(Instant time) {
-        throw new UnsupportedOperationException("setAlarm");
-    }
+    void setAlarm(Instant time);
 
     /**
      * Cancel the alarm, if one is set. The change is confirmed like a {@linkplain #save
      * save}.
      * @throws ChildStateException for the same reasons as {@link #setAlarm}
      */
-    default void cancelAlarm() {
-        throw new UnsupportedOperationException("cancelAlarm");
-    }
+    void cancelAlarm();
 
     /**
      * Return the time of the alarm. It remains set while {@link AlarmListener#onAlarm()}
@@ -231,9 +223,7 @@ public interface ChildContext<A extends @Nullable Object> {
      * @return the current work
      * @throws IllegalStateException on any other thread, or in a lifecycle callback
      */
-    default ChildWork currentWork() {
-        throw new UnsupportedOperationException("currentWork");
-    }
+    ChildWork currentWork();
 
     /**
      * Begin a section of work that a move should not interrupt. The child keeps running

@@ -21,7 +21,7 @@ public final class ChildPausedException extends ChildCallException {
      */
     public ChildPausedException(ChildKey key) {
         super(key, Reason.PARKED, "child '" + key + "': the child is paused and accepts no calls until it is resumed",
-                null);
+                null, false, false);
     }
 
 }

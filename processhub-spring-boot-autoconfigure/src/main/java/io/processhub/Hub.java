@@ -31,9 +31,7 @@ public interface Hub {
      * @param errors errors that the caller has already detected, to include in the result
      * @return a future for the result
      */
-    default CompletableFuture<UpdateResult> update(List<ChildSpec> specs, List<ChildError> errors) {
-        throw new UnsupportedOperationException("update");
-    }
+    CompletableFuture<UpdateResult> update(List<ChildSpec> specs, List<ChildError> errors);
 
     /**
      * Stop children.
@@ -48,18 +46,14 @@ public interface Hub {
      * @param paused {@code true} to pause, {@code false} to resume
      * @return a future for the result
      */
-    default CompletableFuture<UpdateResult> setPaused(List<ChildKey> keys, boolean paused) {
-        throw new UnsupportedOperationException("setPaused");
-    }
+    CompletableFuture<UpdateResult> setPaused(List<ChildKey> keys, boolean paused);
 
     /**
      * Look up how a child ended.
      * @param key the child ID
      * @return a future for the ending, which is empty if none is known
      */
-    default CompletableFuture<Optional<ChildEnding>> ended(ChildKey key) {
-        throw new UnsupportedOperationException("ended");
-    }
+    CompletableFuture<Optional<ChildEnding>> ended(ChildKey key);
 
     /**
      * Move a child to another member.
@@ -104,9 +98,7 @@ public interface Hub {
      * Pause or resume the automatic moves of running children on all members.
      * @param on {@code true} to pause, {@code false} to resume
      */
-    default void pauseMoves(boolean on) {
-        throw new UnsupportedOperationException("pauseMoves");
-    }
+    void pauseMoves(boolean on);
 
     /**
      * Return whether the automatic moves of running children are paused.
@@ -120,17 +112,13 @@ public interface Hub {
     void rebalance();
 
     /** Request a poll of all child sources, on whichever member polls them. */
-    default void refresh() {
-        throw new UnsupportedOperationException("refresh");
-    }
+    void refresh();
 
     /**
      * Poll all child sources, as {@link ProcessHubOperations#refreshAsync()} describes.
      * @return a future that completes when the results have been applied
      */
-    default CompletableFuture<Void> refreshAsync() {
-        throw new UnsupportedOperationException("refreshAsync");
-    }
+    CompletableFuture<Void> refreshAsync();
 
     /**
      * Request that the holder of a child restart it. This method returns immediately.
@@ -266,9 +254,7 @@ public interface Hub {
          * @param options the options of each call
          * @return the proxy
          */
-        default <T> T clientWithOptions(Class<T> api, ChildKey key, CallOptions options) {
-            throw new UnsupportedOperationException("clientWithOptions");
-        }
+        <T> T clientWithOptions(Class<T> api, ChildKey key, CallOptions options);
 
         /**
          * Create a proxy that calls an entity.
@@ -278,9 +264,7 @@ public interface Hub {
          * @param options the options of each call
          * @return the proxy
          */
-        default <T> T entity(Class<T> api, String id, CallOptions options) {
-            throw new UnsupportedOperationException("entity");
-        }
+        <T> T entity(Class<T> api, String id, CallOptions options);
 
         /**
          * Delete an entity.
@@ -289,18 +273,14 @@ public interface Hub {
          * @param options the options of the call
          * @return a future that completes when the deletion is confirmed
          */
-        default CompletableFuture<Void> deleteEntity(Class<?> api, String id, CallOptions options) {
-            throw new UnsupportedOperationException("deleteEntity");
-        }
+        CompletableFuture<Void> deleteEntity(Class<?> api, String id, CallOptions options);
 
         /**
          * Erase entities or messages.
          * @param selector what to erase
          * @return a future that completes when nothing selected remains
          */
-        default CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
-            throw new UnsupportedOperationException("erase");
-        }
+        CompletableFuture<ErasureResult> erase(ErasureSelector selector);
 
         /**
          * Return access to the stored states of an entity type.
@@ -309,9 +289,7 @@ public interface Hub {
          * @param stateType the class of the state
          * @return the stored entities
          */
-        default <S> StoredEntities<S> entities(Class<?> api, Class<S> stateType) {
-            throw new UnsupportedOperationException("entities");
-        }
+        <S> StoredEntities<S> entities(Class<?> api, Class<S> stateType);
 
         /**
          * Return access to the stored states of a named entity type.
@@ -320,9 +298,7 @@ public interface Hub {
          * @param stateType the class of the state
          * @return the stored entities
          */
-        default <S> StoredEntities<S> entities(String type, Class<S> stateType) {
-            throw new UnsupportedOperationException("entities");
-        }
+        <S> StoredEntities<S> entities(String type, Class<S> stateType);
 
         /**
          * Watch the stored state of a child, which need not exist yet.
@@ -332,9 +308,7 @@ public interface Hub {
          * @param listener receives the states
          * @return the watch, which the caller must close
          */
-        default <S> StateWatch watch(String id, Class<S> stateType, StateWatch.Listener<S> listener) {
-            throw new UnsupportedOperationException("watch");
-        }
+        <S> StateWatch watch(String id, Class<S> stateType, StateWatch.Listener<S> listener);
 
         /**
          * Watch the progress of a child or an entity.
@@ -345,19 +319,15 @@ public interface Hub {
          * @param listener receives the progress
          * @return the watch, which the caller must close
          */
-        default <P> StateWatch watchProgress(@Nullable Class<?> api, String id, Class<P> valueType,
-                StateWatch.Listener<ChildProgress<P>> listener) {
-            throw new UnsupportedOperationException("watchProgress");
-        }
+        <P> StateWatch watchProgress(@Nullable Class<?> api, String id, Class<P> valueType,
+                StateWatch.Listener<ChildProgress<P>> listener);
 
         /**
          * Store a message.
          * @param message the message
          * @return the ID of the message
          */
-        default String send(HubMessage message) {
-            throw new UnsupportedOperationException("send");
-        }
+        String send(HubMessage message);
 
         /**
          * Cancel a named message.
@@ -365,9 +335,7 @@ public interface Hub {
          * @param id the ID of the receiver
          * @param name the name of the message
          */
-        default void cancelMessage(@Nullable Class<?> api, String id, String name) {
-            throw new UnsupportedOperationException("cancelMessage");
-        }
+        void cancelMessage(@Nullable Class<?> api, String id, String name);
 
         /**
          * Cancel a named message, and optionally interrupt its method.
@@ -376,9 +344,7 @@ public interface Hub {
          * @param name the name of the message
          * @param interrupt whether to interrupt a running attempt
          */
-        default void cancelMessage(@Nullable Class<?> api, String id, String name, boolean interrupt) {
-            throw new UnsupportedOperationException("cancelMessage");
-        }
+        void cancelMessage(@Nullable Class<?> api, String id, String name, boolean interrupt);
 
         /**
          * Pause some messages.
@@ -386,26 +352,20 @@ public interface Hub {
          * @param duration how long the pause lasts, or {@code null} if it has no end
          * @return the pause
          */
-        default MessagePause pauseMessages(MessageSelector messages, @Nullable Duration duration) {
-            throw new UnsupportedOperationException("pauseMessages");
-        }
+        MessagePause pauseMessages(MessageSelector messages, @Nullable Duration duration);
 
         /**
          * End the pauses that have an equal selector.
          * @param messages the selector of the pauses
          * @return whether there was such a pause
          */
-        default boolean resumeMessages(MessageSelector messages) {
-            throw new UnsupportedOperationException("resumeMessages");
-        }
+        boolean resumeMessages(MessageSelector messages);
 
         /**
          * Read the current pauses of messages.
          * @return the pauses, oldest first
          */
-        default List<MessagePause> messagePauses() {
-            throw new UnsupportedOperationException("messagePauses");
-        }
+        List<MessagePause> messagePauses();
 
     }
 

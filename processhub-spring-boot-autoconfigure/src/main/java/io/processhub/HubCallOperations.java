@@ -230,9 +230,7 @@ public interface HubCallOperations {
      * method that a child can serve
      * @see #client(Class, String)
      */
-    default <T> T client(Class<T> api, String id, CallOptions options) {
-        throw new UnsupportedOperationException("client");
-    }
+    <T> T client(Class<T> api, String id, CallOptions options);
 
     /**
      * Create a proxy that calls an entity. The first call activates the entity on one
@@ -262,9 +260,7 @@ public interface HubCallOperations {
      * the ID is blank or too long
      * @see #entity(Class, String)
      */
-    default <T> T entity(Class<T> api, String id, CallOptions options) {
-        throw new UnsupportedOperationException("entity");
-    }
+    <T> T entity(Class<T> api, String id, CallOptions options);
 
     /**
      * Delete the state, alarm and idempotency keys of an entity, in order with its calls.
@@ -308,9 +304,7 @@ public interface HubCallOperations {
      * {@link #entity(Class, String, CallOptions)}
      * @see #deleteEntity(Class, String)
      */
-    default CompletableFuture<Void> deleteEntity(Class<?> api, String id, CallOptions options) {
-        throw new UnsupportedOperationException("deleteEntity");
-    }
+    CompletableFuture<Void> deleteEntity(Class<?> api, String id, CallOptions options);
 
     /**
      * Erase what the hub stores about some entities or about a group of messages. For an
@@ -344,9 +338,7 @@ public interface HubCallOperations {
      * @throws ProcessHubException if this member is not running or has no quorum, or if
      * the erasure selects the message that the calling thread is executing
      */
-    default CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
-        throw new UnsupportedOperationException("erase");
-    }
+    CompletableFuture<ErasureResult> erase(ErasureSelector selector);
 
     /**
      * Return access to the stored states of an entity type.
@@ -355,9 +347,7 @@ public interface HubCallOperations {
      * @param stateType the class of the state
      * @return the stored entities
      */
-    default <S> StoredEntities<S> entities(Class<?> api, Class<S> stateType) {
-        throw new UnsupportedOperationException("entities");
-    }
+    <S> StoredEntities<S> entities(Class<?> api, Class<S> stateType);
 
     /**
      * Return access to the stored states of a named entity type.
@@ -366,9 +356,7 @@ public interface HubCallOperations {
      * @param stateType the class of the state
      * @return the stored entities
      */
-    default <S> StoredEntities<S> entities(String type, Class<S> stateType) {
-        throw new UnsupportedOperationException("entities");
-    }
+    <S> StoredEntities<S> entities(String type, Class<S> stateType);
 
     /**
      * Watch the stored state of a child, which need not exist yet.
@@ -378,9 +366,7 @@ public interface HubCallOperations {
      * @param listener receives the states
      * @return the watch, which the caller must close
      */
-    default <S> StateWatch watch(String id, Class<S> stateType, StateWatch.Listener<S> listener) {
-        throw new UnsupportedOperationException("watch");
-    }
+    <S> StateWatch watch(String id, Class<S> stateType, StateWatch.Listener<S> listener);
 
     /**
      * Watch the progress that the work of a child {@linkplain ChildWork#publishProgress
@@ -402,10 +388,7 @@ public interface HubCallOperations {
      * @param listener receives the progress
      * @return the watch, which the caller must close
      */
-    default <P> StateWatch watchProgress(String id, Class<P> valueType,
-            StateWatch.Listener<ChildProgress<P>> listener) {
-        throw new UnsupportedOperationException("watchProgress");
-    }
+    <P> StateWatch watchProgress(String id, Class<P> valueType, StateWatch.Listener<ChildProgress<P>> listener);
 
     /**
      * Watch the progress of an entity without activating it, as
@@ -417,10 +400,8 @@ public interface HubCallOperations {
      * @param listener receives the progress
      * @return the watch, which the caller must close
      */
-    default <P> StateWatch watchProgress(Class<?> api, String id, Class<P> valueType,
-            StateWatch.Listener<ChildProgress<P>> listener) {
-        throw new UnsupportedOperationException("watchProgress");
-    }
+    <P> StateWatch watchProgress(Class<?> api, String id, Class<P> valueType,
+            StateWatch.Listener<ChildProgress<P>> listener);
 
     /**
      * Send a message to an entity.
@@ -447,9 +428,7 @@ public interface HubCallOperations {
      * backlog is full, or the message cannot be part of the current transaction
      * @throws RuntimeException if the database is unavailable
      */
-    default String send(HubMessage message) {
-        throw new UnsupportedOperationException("send");
-    }
+    String send(HubMessage message);
 
     /**
      * Cancel an entity's pending {@linkplain HubMessage#named named} message, if it has
@@ -459,9 +438,7 @@ public interface HubCallOperations {
      * @param id the ID of the entity
      * @param name the name of the message
      */
-    default void cancelMessage(Class<?> api, String id, String name) {
-        throw new UnsupportedOperationException("cancelMessage");
-    }
+    void cancelMessage(Class<?> api, String id, String name);
 
     /**
      * Cancel a child's pending {@linkplain HubMessage#named named} message, if it has
@@ -470,9 +447,7 @@ public interface HubCallOperations {
      * @param name the name of the message
      * @see #cancelMessage(Class, String, String)
      */
-    default void cancelMessage(String id, String name) {
-        throw new UnsupportedOperationException("cancelMessage");
-    }
+    void cancelMessage(String id, String name);
 
     /**
      * {@linkplain #cancelMessage(Class, String, String) Cancel} an entity's named
@@ -499,9 +474,7 @@ public interface HubCallOperations {
      * @param name the name of the message
      * @param interrupt whether to interrupt a running attempt
      */
-    default void cancelMessage(Class<?> api, String id, String name, boolean interrupt) {
-        throw new UnsupportedOperationException("cancelMessage");
-    }
+    void cancelMessage(Class<?> api, String id, String name, boolean interrupt);
 
     /**
      * Cancel a child's named message, as
@@ -510,9 +483,7 @@ public interface HubCallOperations {
      * @param name the name of the message
      * @param interrupt whether to interrupt a running attempt
      */
-    default void cancelMessage(String id, String name, boolean interrupt) {
-        throw new UnsupportedOperationException("cancelMessage");
-    }
+    void cancelMessage(String id, String name, boolean interrupt);
 
     /**
      * Pause some messages until they are {@linkplain #resumeMessages resumed}. The pause
@@ -531,9 +502,7 @@ public interface HubCallOperations {
      * @throws ProcessHubException if the hub has no store for messages
      * @throws RuntimeException if the database is unavailable
      */
-    default MessagePause pauseMessages(MessageSelector messages) {
-        throw new UnsupportedOperationException("pauseMessages");
-    }
+    MessagePause pauseMessages(MessageSelector messages);
 
     /**
      * Pause some messages for a time.
@@ -542,9 +511,7 @@ public interface HubCallOperations {
      * @return the pause
      * @see #pauseMessages(MessageSelector)
      */
-    default MessagePause pauseMessages(MessageSelector messages, Duration duration) {
-        throw new UnsupportedOperationException("pauseMessages");
-    }
+    MessagePause pauseMessages(MessageSelector messages, Duration duration);
 
     /**
      * End the pauses that have an equal selector, including those that a receiver has set
@@ -553,16 +520,12 @@ public interface HubCallOperations {
      * @param messages the selector of the pauses
      * @return whether there was such a pause
      */
-    default boolean resumeMessages(MessageSelector messages) {
-        throw new UnsupportedOperationException("resumeMessages");
-    }
+    boolean resumeMessages(MessageSelector messages);
 
     /**
      * Read the current pauses of messages from the database. This method blocks.
      * @return the pauses, oldest first
      */
-    default List<MessagePause> messagePauses() {
-        throw new UnsupportedOperationException("messagePauses");
-    }
+    List<MessagePause> messagePauses();
 
 }

@@ -121,9 +121,7 @@ public interface HubChildOperations {
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
-    default CompletableFuture<UpdateResult> updateAll(Collection<ChildSpec> specs) {
-        throw new UnsupportedOperationException("updateAll");
-    }
+    CompletableFuture<UpdateResult> updateAll(Collection<ChildSpec> specs);
 
     /**
      * Stop a child, on whichever member it runs.
@@ -218,9 +216,7 @@ public interface HubChildOperations {
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
-    default CompletableFuture<UpdateResult> pauseAll(Collection<String> ids) {
-        throw new UnsupportedOperationException("pauseAll");
-    }
+    CompletableFuture<UpdateResult> pauseAll(Collection<String> ids);
 
     /**
      * Pause the children that currently have the given tag. Children that get the tag
@@ -231,9 +227,7 @@ public interface HubChildOperations {
      * @throws NoQuorumException if this member has no quorum
      * @see #pauseAll
      */
-    default CompletableFuture<UpdateResult> pauseByTag(String tag) {
-        throw new UnsupportedOperationException("pauseByTag");
-    }
+    CompletableFuture<UpdateResult> pauseByTag(String tag);
 
     /**
      * Pause the current children of the given type. Children that start later are not
@@ -244,9 +238,7 @@ public interface HubChildOperations {
      * @throws NoQuorumException if this member has no quorum
      * @see #pauseAll
      */
-    default CompletableFuture<UpdateResult> pauseByType(String type) {
-        throw new UnsupportedOperationException("pauseByType");
-    }
+    CompletableFuture<UpdateResult> pauseByType(String type);
 
     /**
      * Resume a paused child.
@@ -275,9 +267,7 @@ public interface HubChildOperations {
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
-    default CompletableFuture<UpdateResult> resumeAll(Collection<String> ids) {
-        throw new UnsupportedOperationException("resumeAll");
-    }
+    CompletableFuture<UpdateResult> resumeAll(Collection<String> ids);
 
     /**
      * Resume the children that have the given tag.
@@ -287,9 +277,7 @@ public interface HubChildOperations {
      * @throws NoQuorumException if this member has no quorum
      * @see #resumeAll
      */
-    default CompletableFuture<UpdateResult> resumeByTag(String tag) {
-        throw new UnsupportedOperationException("resumeByTag");
-    }
+    CompletableFuture<UpdateResult> resumeByTag(String tag);
 
     /**
      * Resume the children of the given type.
@@ -299,9 +287,7 @@ public interface HubChildOperations {
      * @throws NoQuorumException if this member has no quorum
      * @see #resumeAll
      */
-    default CompletableFuture<UpdateResult> resumeByType(String type) {
-        throw new UnsupportedOperationException("resumeByType");
-    }
+    CompletableFuture<UpdateResult> resumeByType(String type);
 
     /**
      * Look up how a child ended: whether it completed, failed or was stopped, when, and
@@ -320,9 +306,7 @@ public interface HubChildOperations {
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
-    default CompletableFuture<Optional<ChildEnding>> ended(String id) {
-        throw new UnsupportedOperationException("ended");
-    }
+    CompletableFuture<Optional<ChildEnding>> ended(String id);
 
     /**
      * Request that the polling member poll every {@link ChildSource} soon, for example
@@ -331,9 +315,7 @@ public interface HubChildOperations {
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
-    default void refresh() {
-        throw new UnsupportedOperationException("refresh");
-    }
+    void refresh();
 
     /**
      * Poll every {@link ChildSource} now, and return a future that completes when the
@@ -350,9 +332,7 @@ public interface HubChildOperations {
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
-    default CompletableFuture<Void> refreshAsync() {
-        throw new UnsupportedOperationException("refreshAsync");
-    }
+    CompletableFuture<Void> refreshAsync();
 
     /**
      * Restart a child on the member that holds it, and reset its failure count. A parked

@@ -76,18 +76,14 @@ public interface HubClusterOperations {
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
-    default void pauseMoves() {
-        throw new UnsupportedOperationException("pauseMoves");
-    }
+    void pauseMoves();
 
     /**
      * Resume the automatic moves of children after {@link #pauseMoves()}.
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
-    default void resumeMoves() {
-        throw new UnsupportedOperationException("resumeMoves");
-    }
+    void resumeMoves();
 
     /**
      * Move every child to the owner that the distribution strategy selects, on all

@@ -19,7 +19,7 @@ public final class IdempotencyConflictException extends ChildCallException {
     public IdempotencyConflictException(ChildKey key) {
         super(key, Reason.NOT_SUPPORTED, "child '" + key
                 + "': the call was not executed, because its idempotency key has already been used with other arguments",
-                null);
+                null, false, false);
     }
 
 }

@@ -108,23 +108,7 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
     public Member {
         Values.check(weight > 0 && weight <= 1000, "weight", weight, "more than 0, at most 1000");
         labels = Values.sorted(labels);
-        // Members that run an earlier ProcessHub version do not send a place.
         place = place.isEmpty() ? name : place;
-    }
-
-    /**
-     * Create a member with an {@linkplain Application#UNKNOWN unknown} application, whose
-     * place is its name.
-     * @param id the member's boot ID
-     * @param node the ID of the member's cluster node
-     * @param name the address that the member listens on
-     * @param weight the member's relative share of the children
-     * @param labels the member's labels
-     * @param status whether the member accepts children
-     * @throws IllegalArgumentException if the weight is out of range
-     */
-    public Member(MemberId id, String node, String name, double weight, Map<String, String> labels, Status status) {
-        this(id, node, name, weight, labels, status, Application.UNKNOWN, name);
     }
 
     /**
@@ -134,7 +118,7 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
      * @param name the address that the member listens on
      */
     public Member(MemberId id, String node, String name) {
-        this(id, node, name, 1, Map.of(), Status.UP);
+        this(id, node, name, 1, Map.of(), Status.UP, Application.UNKNOWN, name);
     }
 
     /**

@@ -48,24 +48,7 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
     }
 
     private static final StartOptions DEFAULTS = new StartOptions(Duration.ofSeconds(10), true, OnFailure.CONTINUE,
-            true, Set.of(), Map.of(), Map.of());
-
-    /**
-     * Create options that wait neither for a transaction nor for the creation of beans.
-     * @param timeout how long to wait for each member's response
-     * @param checkExisting whether an existing ID causes the whole request to be rejected
-     * @param onFailure what happens to the started children if others fail to start
-     * @param logFailures whether failures are logged
-     * @param tags the tags to add to every spec
-     * @param metadata the metadata to add to every spec
-     * @param mapping the names of the members to which children are bound, by child ID
-     * @throws IllegalArgumentException if the timeout is out of range, or a child is
-     * mapped to no members
-     */
-    public StartOptions(Duration timeout, boolean checkExisting, OnFailure onFailure, boolean logFailures,
-            Set<String> tags, Map<String, String> metadata, Map<String, List<String>> mapping) {
-        this(timeout, checkExisting, onFailure, logFailures, tags, metadata, mapping, false, false);
-    }
+            true, Set.of(), Map.of(), Map.of(), false, false);
 
     /**
      * Create options with sorted, unmodifiable copies of the collections.

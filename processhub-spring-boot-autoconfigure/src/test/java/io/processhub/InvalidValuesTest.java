@@ -1,7 +1,6 @@
 package io.processhub;
 
 import java.time.Duration;
-import java.util.Map;
 import java.util.stream.Stream;
 
 import io.processhub.RestartPolicy.Backoff;
@@ -77,7 +76,7 @@ class InvalidValuesTest {
 
     private static Arguments weight(double weight, String text) {
         return arguments("weight: " + text + " (expected: more than 0, at most 1000)",
-                call(() -> new Member(new MemberId("a"), "a", "a", weight, Map.of(), Member.Status.UP)));
+                call(() -> new Member(new MemberId("a"), "a", "a").withWeight(weight)));
     }
 
     static Stream<Arguments> policies() {
@@ -131,8 +130,8 @@ class InvalidValuesTest {
         Duration least = Duration.ofNanos(1);
         return Stream.of(() -> ChildKey.of("x"), () -> ChildKey.of("x".repeat(512)),
                 () -> ChildSpec.of("a", "t", null).shutdown(least), () -> StartOptions.defaults().timeout(least),
-                () -> new Member(new MemberId("a"), "a", "a", 1000, Map.of(), Member.Status.UP),
-                () -> new Member(new MemberId("a"), "a", "a", Double.MIN_VALUE, Map.of(), Member.Status.UP),
+                () -> new Member(new MemberId("a"), "a", "a").withWeight(1000),
+                () -> new Member(new MemberId("a"), "a", "a").withWeight(Double.MIN_VALUE),
                 () -> new RestartPolicy(Mode.TEMPORARY, 0, least, Backoff.NONE),
                 () -> new Backoff(SECOND, 1, SECOND, 1), () -> new Backoff(Duration.ZERO, 1000, Duration.ZERO, 0),
                 () -> new ColdSwap(1), () -> new PubSub(least), () -> new Gossip(1, true, least, least));

@@ -7,184 +7,122 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
-import org.springframework.beans.BeanUtils;
+import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Checks that all released classes, members and properties still exist. Replaced API must
- * remain, marked as deprecated. At release time, run with {@code
- * -Dprocesshub.release=true} to add the new API to the lists.
+ * Checks that the recorded classes, members and properties still exist. Additions pass,
+ * including abstract methods and record components. Run with
+ * {@code -Dprocesshub.record=true} to record the list again.
  */
 @Tag("upgrades")
 @Tag("project")
 class ReleasedTest {
 
-    private static final Path LISTS = Path.of("src/test/resources/released");
+    private static final Path LIST = Path.of("src/test/resources/released/api.txt");
 
-    /** Modifiers that are ignored when signatures are compared. */
-    private static final String MODIFIERS = "\\b(abstract|final|default|synchronized|native|strictfp|"
-            + "transient|volatile) ";
+    /** The modifiers that a caller does not depend on. */
+    private static final String MODIFIERS = "\\b(public|abstract|final|default|synchronized|transient|volatile) ";
 
-    /**
-     * Return the released API. Each line names a class, or a class and one of its
-     * members.
-     */
-    private static List<String> released() throws IOException {
-        List<String> released = Files.readAllLines(LISTS.resolve("api.txt"));
-        assertThat(released).hasSizeGreaterThan(1000);
-        return released;
-    }
-
-    private static List<String> releasedClasses() throws IOException {
-        return released().stream().filter((line) -> !line.contains(" :: ")).toList();
-    }
-
-    private static List<String> releasedMembers() throws IOException {
-        return released().stream().filter((line) -> line.contains(" :: ")).map(ReleasedTest::normalize).toList();
-    }
-
-    @BeforeAll
-    static void release() throws IOException {
-        if (Boolean.getBoolean("processhub.release")) {
-            Set<String> api = new TreeSet<>(released());
-            Set<String> known = new HashSet<>(releasedMembers());
-            for (Class<?> type : publicClasses()) {
-                api.add(type.getName());
-                members(type).map((member) -> type.getName() + " :: " + member)
-                    .filter((line) -> known.add(normalize(line)))
-                    .forEach(api::add);
-            }
-            api.removeIf(ReleasedTest::isInternal);
-            Files.write(LISTS.resolve("api.txt"), api);
-            Set<String> uses = new TreeSet<>(Files.readAllLines(LISTS.resolve("uses.txt")));
-            publicClasses().forEach((type) -> uses.addAll(uses(type)));
-            uses.removeIf(ReleasedTest::isInternal);
-            Files.write(LISTS.resolve("uses.txt"), uses);
-            Files.write(LISTS.resolve("properties.txt"), new TreeSet<>(settings()));
+    @Test
+    void recordedApiStillExists() throws IOException {
+        Set<String> current = new TreeSet<>(properties());
+        publicClasses().forEach((type) -> Stream.concat(members(type), uses(type))
+            .map((fact) -> type.getName() + " " + fact)
+            .filter((line) -> !line.contains(".internal."))
+            .forEach(current::add));
+        if (Boolean.getBoolean("processhub.record")) {
+            Files.write(LIST, current);
         }
+        List<String> recorded = Files.readAllLines(LIST);
+        assertThat(recorded).hasSizeGreaterThan(1000);
+        assertThat(recorded.stream().filter((line) -> !current.contains(line)))
+            .as("API that no longer exists. If users gain from that, add a step to CHANGELOG.md,"
+                    + " and run this test with -Dprocesshub.record=true")
+            .isEmpty();
     }
 
-    /** Return whether a line mentions an internal class, which may change at any time. */
-    private static boolean isInternal(String line) {
-        return line.contains(".internal.");
-    }
-
-    /** Return all public classes outside the {@code internal} packages. */
-    private static Set<Class<?>> publicClasses() throws IOException {
-        Set<Class<?>> types = new LinkedHashSet<>();
+    private static List<Class<?>> publicClasses() throws IOException {
         Path sources = Path.of("src/main/java");
         try (Stream<Path> files = Files.walk(sources)) {
-            files.map((file) -> sources.relativize(file).toString().replace(File.separatorChar, '.'))
+            return files.map((file) -> sources.relativize(file).toString().replace(File.separatorChar, '.'))
                 .filter((file) -> file.endsWith(".java") && !file.endsWith("-info.java")
                         && !file.contains(".internal."))
-                .forEach((file) -> addPublic(type(file.replaceFirst("\\.java$", "")), types));
-        }
-        return types;
-    }
-
-    private static void addPublic(Class<?> type, Set<Class<?>> types) {
-        if (Modifier.isPublic(type.getModifiers())) {
-            types.add(type);
-            Arrays.stream(type.getDeclaredClasses()).forEach((part) -> addPublic(part, types));
+                .map((file) -> ClassUtils.resolveClassName(file.replaceFirst("\\.java$", ""), null))
+                .flatMap(ReleasedTest::withPublicNestedClasses)
+                .toList();
         }
     }
 
-    @Test
-    void releasedClassesAndMembersStillExist() throws IOException {
-        assertThat(publicClasses()).extracting(Class::getName).containsAll(releasedClasses());
-        Set<String> removed = new TreeSet<>(releasedMembers());
-        removed.removeAll(currentMembers(releasedClasses()));
-        assertThat(removed).as("released members that no longer exist").isEmpty();
+    private static Stream<Class<?>> withPublicNestedClasses(Class<?> type) {
+        return !Modifier.isPublic(type.getModifiers()) ? Stream.empty() : Stream.concat(Stream.of(type),
+                Arrays.stream(type.getDeclaredClasses()).flatMap(ReleasedTest::withPublicNestedClasses));
     }
 
-    private static Set<String> currentMembers(List<String> classes) {
-        Set<String> members = new HashSet<>();
-        for (String name : classes) {
-            assertThat(Modifier.isPublic(type(name).getModifiers())).as(name).isTrue();
-            members(type(name)).forEach((member) -> members.add(normalize(name + " :: " + member)));
-        }
-        return members;
+    /** Return the signatures of a class's members, without their declaring class. */
+    private static Stream<String> members(Class<?> type) {
+        return Stream
+            .of(Arrays.stream(type.getDeclaredConstructors())
+                .filter((constructor) -> isReachable(constructor) && !isCanonical(constructor))
+                .map(Constructor::toGenericString),
+                    Stream.concat(Arrays.stream(type.getMethods()), Arrays.stream(type.getDeclaredMethods()))
+                        .filter(ReleasedTest::isReachable)
+                        .filter((method) -> method.getDeclaringClass().getName().startsWith("io.processhub."))
+                        .map(Method::toGenericString),
+                    Arrays.stream(type.getFields()).map(Field::toGenericString))
+            .flatMap((some) -> some)
+            .map((member) -> ":: " + member.replaceAll(MODIFIERS, "")
+                .replaceFirst("[\\w.$]+\\.([\\w$]+" + (member.contains("(") ? "\\()" : ")$"), "$1"));
     }
 
-    /** A new component would break record patterns, even if the old constructor stays. */
-    @Test
-    void recordsHaveNoNewComponents() throws IOException {
-        assertThat(releasedClasses().stream()
-            .map(ReleasedTest::type)
-            .filter(Class::isRecord)
-            .map((type) -> type.getName() + " :: " + BeanUtils.getResolvableConstructor(type).toGenericString())
-            .filter((constructor) -> !isInternal(constructor))
-            .map(ReleasedTest::normalize)).isNotEmpty().isSubsetOf(releasedMembers());
+    /** A record's canonical constructor changes with each new component. */
+    private static boolean isCanonical(Constructor<?> constructor) {
+        Class<?> type = constructor.getDeclaringClass();
+        return type.isRecord() && Arrays.equals(constructor.getParameterTypes(),
+                Arrays.stream(type.getRecordComponents()).map(RecordComponent::getType).toArray());
     }
 
-    /** A new abstract method would break existing implementations in applications. */
-    @Test
-    void interfacesHaveNoNewAbstractMethods() throws IOException {
-        Set<String> wanted = new TreeSet<>();
-        for (String name : releasedClasses()) {
-            Class<?> type = type(name);
-            if (type.isInterface() && !type.isSealed() && !type.isAnnotation()) {
-                Arrays.stream(type.getMethods())
-                    .filter((method) -> Modifier.isAbstract(method.getModifiers())
-                            && method.getDeclaringClass().getName().startsWith("io.processhub."))
-                    .forEach((method) -> wanted.add(normalize(name + " :: " + method.toGenericString())));
-            }
-        }
-        released().stream()
-            .filter((line) -> line.contains(" abstract "))
-            .map(ReleasedTest::normalize)
-            .forEach(wanted::remove);
-        assertThat(wanted).isEmpty();
+    private static boolean isReachable(java.lang.reflect.Member member) {
+        return Modifier.isPublic(member.getModifiers()) || Modifier.isProtected(member.getModifiers());
     }
 
-    @Test
-    void classesStillSupportReleasedUses() throws IOException {
-        Set<String> uses = new HashSet<>();
-        releasedClasses().forEach((name) -> uses.addAll(uses(type(name))));
-        assertThat(Files.readAllLines(LISTS.resolve("uses.txt"))).hasSizeGreaterThan(100).isSubsetOf(uses);
-    }
-
-    /**
-     * Describe the permitted uses of a class that its member signatures do not show, such
-     * as subclassing.
-     */
-    private static Set<String> uses(Class<?> type) {
-        Set<String> uses = new TreeSet<>();
+    /** Describe the uses of a class that its signatures do not show. */
+    private static Stream<String> uses(Class<?> type) {
+        Stream.Builder<String> uses = Stream.<String>builder().add("is public");
         supertypes(type).filter((above) -> above != Object.class && Modifier.isPublic(above.getModifiers()))
-            .forEach((above) -> uses.add(type.getName() + " is a " + above.getName()));
+            .forEach((above) -> uses.add("is a " + above.getName()));
         if (!Modifier.isAbstract(type.getModifiers())) {
-            uses.add(type.getName() + " is not abstract");
+            uses.add("is not abstract");
         }
         if (!Modifier.isFinal(type.getModifiers()) && !type.isSealed()) {
-            uses.add(type.getName() + " can be extended");
+            uses.add("can be extended");
             Arrays.stream(type.getDeclaredMethods())
                 .filter((method) -> !type.isInterface() && isReachable(method)
                         && (method.getModifiers() & (Modifier.FINAL | Modifier.STATIC)) == 0)
-                .forEach((method) -> uses.add(type.getName() + " lets override " + method.getName()
-                        + Arrays.toString(method.getParameterTypes())));
+                .forEach((method) -> uses
+                    .add("lets override " + method.getName() + Arrays.toString(method.getParameterTypes())));
         }
         Arrays.stream(type.getDeclaredMethods())
             .filter((method) -> method.getDefaultValue() != null)
-            .forEach((method) -> uses.add(type.getName() + " has a default for " + method.getName()));
-        return uses;
+            .forEach((method) -> uses.add("has a default for " + method.getName()));
+        return uses.build();
     }
 
     private static Stream<Class<?>> supertypes(Class<?> type) {
@@ -192,42 +130,7 @@ class ReleasedTest {
             .flatMap((above) -> Stream.concat(Stream.of(above), supertypes(above)));
     }
 
-    private static Class<?> type(String name) {
-        try {
-            return Class.forName(name);
-        }
-        catch (ClassNotFoundException ex) {
-            throw new AssertionError("class " + name + " no longer exists", ex);
-        }
-    }
-
-    private static Stream<String> members(Class<?> type) {
-        return Stream
-            .of(Arrays.stream(type.getDeclaredConstructors())
-                .filter(ReleasedTest::isReachable)
-                .map(Constructor::toGenericString),
-                    Stream.concat(Arrays.stream(type.getMethods()), Arrays.stream(type.getDeclaredMethods()))
-                        .filter(ReleasedTest::isReachable)
-                        .filter((method) -> method.getDeclaringClass().getName().startsWith("io.processhub."))
-                        .map(Method::toGenericString),
-                    Arrays.stream(type.getFields()).map(Field::toGenericString))
-            .flatMap((some) -> some);
-    }
-
-    private static boolean isReachable(java.lang.reflect.Member member) {
-        return Modifier.isPublic(member.getModifiers()) || Modifier.isProtected(member.getModifiers());
-    }
-
-    /**
-     * Normalize a signature by removing the ignored modifiers and the declaring class.
-     */
-    private static String normalize(String line) {
-        String[] parts = line.replaceAll(MODIFIERS, "").replaceAll(";$", "").replace(", ", ",").split(" :: ");
-        String name = "[\\w.$]+\\.([\\w$]+" + (parts[1].contains("(") ? "\\()" : ")$");
-        return parts[0] + " " + parts[1].replaceFirst(name, "$1");
-    }
-
-    private static List<String> settings() throws IOException {
+    private static Set<String> properties() throws IOException {
         try (InputStream stream = ProcessHubProperties.class
             .getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
             return JsonMapper.shared()
@@ -235,13 +138,8 @@ class ReleasedTest {
                 .path("properties")
                 .valueStream()
                 .map((property) -> property.path("name").asString())
-                .toList();
+                .collect(Collectors.toSet());
         }
-    }
-
-    @Test
-    void releasedPropertiesStillExist() throws IOException {
-        assertThat(settings()).containsAll(Files.readAllLines(LISTS.resolve("properties.txt")));
     }
 
 }

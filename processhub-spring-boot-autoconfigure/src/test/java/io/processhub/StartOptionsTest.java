@@ -21,8 +21,8 @@ class StartOptionsTest {
 
     @Test
     void defaultsWaitTenSecondsRejectExistingIdsAndContinueOnFailure() {
-        assertThat(DEFAULTS).isEqualTo(
-                new StartOptions(Duration.ofSeconds(10), true, OnFailure.CONTINUE, true, Set.of(), Map.of(), Map.of()));
+        assertThat(DEFAULTS).isEqualTo(new StartOptions(Duration.ofSeconds(10), true, OnFailure.CONTINUE, true,
+                Set.of(), Map.of(), Map.of(), false, false));
     }
 
     @Test
@@ -36,7 +36,7 @@ class StartOptionsTest {
             .mapping("c", List.of("m:1"))
             .mapping(Map.of("d", List.of("m:2")));
         assertThat(options).isEqualTo(new StartOptions(Duration.ofMinutes(1), false, OnFailure.ROLLBACK, false,
-                Set.of("eu"), Map.of("team", "a"), Map.of("c", List.of("m:1"), "d", List.of("m:2"))));
+                Set.of("eu"), Map.of("team", "a"), Map.of("c", List.of("m:1"), "d", List.of("m:2")), false, false));
         assertThat(options.afterCommit(true)).isNotEqualTo(options);
         assertThat(options.afterCommit(true).timeout(Duration.ofSeconds(1)).tag("x").afterCommit()).isTrue();
         assertThat(DEFAULTS.tags()).isEmpty();
@@ -56,7 +56,7 @@ class StartOptionsTest {
         Set<String> tags = new HashSet<>(List.of("a", "b"));
         Map<String, String> metadata = new HashMap<>(Map.of("k", "v"));
         StartOptions options = new StartOptions(Duration.ofSeconds(1), true, OnFailure.CONTINUE, true, tags, metadata,
-                Map.of());
+                Map.of(), false, false);
         tags.clear();
         metadata.clear();
         assertThat(options.tags()).containsExactly("a", "b");

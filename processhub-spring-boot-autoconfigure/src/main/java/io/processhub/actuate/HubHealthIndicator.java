@@ -62,7 +62,7 @@ public final class HubHealthIndicator implements HealthIndicator {
 
     private static final int MAX_PAUSES = 3;
 
-    private final Hub hub;
+    private final LocalHub hub;
 
     private final Lifecycle lifecycle;
 
@@ -80,16 +80,6 @@ public final class HubHealthIndicator implements HealthIndicator {
     private final @Nullable TlsStatus tls;
 
     /**
-     * Create an indicator whose status does not depend on failing children.
-     * @param hub the hub to check
-     * @param lifecycle a lifecycle that is running from the start of the hub until the
-     * application stops it
-     */
-    public HubHealthIndicator(Hub hub, Lifecycle lifecycle) {
-        this(hub, lifecycle, Map::of, Map::of, 0, () -> false, null);
-    }
-
-    /**
      * Create an indicator.
      * @param hub the hub to check
      * @param lifecycle a lifecycle that is running from the start of the hub until the
@@ -102,7 +92,7 @@ public final class HubHealthIndicator implements HealthIndicator {
      * @param inReadinessGroup tests whether the readiness of this member includes the hub
      * @param tls the state of TLS between members, or {@code null} if it is unknown
      */
-    HubHealthIndicator(Hub hub, Lifecycle lifecycle, Supplier<Map<ChildKey, String>> computing,
+    HubHealthIndicator(LocalHub hub, Lifecycle lifecycle, Supplier<Map<ChildKey, String>> computing,
             Supplier<Map<String, Object>> moreDetails, double failingShare, BooleanSupplier inReadinessGroup,
             @Nullable TlsStatus tls) {
         this.inReadinessGroup = inReadinessGroup;
@@ -199,11 +189,11 @@ public final class HubHealthIndicator implements HealthIndicator {
      * whether a database acts as arbiter.
      */
     private String noQuorumReason(Quorum quorum) {
-        if (this.hub instanceof LocalHub local && local.isCallOnly()) {
+        if (this.hub.isCallOnly()) {
             return "this member only calls, and no worker is available. Check that one has a quorum and runs with the same processhub.hub-id, processhub.cluster.name and database.";
         }
         String effect = "no quorum: this member runs no children and cannot start or stop any";
-        if (this.hub instanceof LocalHub local && local.vitals().arbitrated()) {
+        if (this.hub.vitals().arbitrated()) {
             return effect + " until the arbiter database lists it as a voter and all voters confirm its lease."
                     + " Check that the database commits writes and the other members are reachable. If all previous voters"
                     + " were killed, new members may wait for processhub.partition-tolerance.database.outage;"
@@ -219,15 +209,15 @@ public final class HubHealthIndicator implements HealthIndicator {
      */
     boolean beginProbation() {
         boolean waits = this.failingShare > 0 && this.inReadinessGroup.getAsBoolean();
-        if (waits && !this.proven && this.hub instanceof LocalHub local) {
-            local.beginProbation();
+        if (waits && !this.proven) {
+            this.hub.beginProbation();
         }
         return waits;
     }
 
-    private Optional<String> unproven(LocalHub local, UnhealthyChildren unhealthy) {
+    private Optional<String> unproven(UnhealthyChildren unhealthy) {
         boolean waits = beginProbation();
-        Set<String> types = local.unprovenTypes();
+        Set<String> types = this.hub.unprovenTypes();
         if (types == null) {
             return Optional.of("this member is still checking which child types work elsewhere").filter((_) -> waits);
         }
@@ -243,14 +233,14 @@ public final class HubHealthIndicator implements HealthIndicator {
         if (!quorum.held()) {
             health = Health.outOfService().withDetail(REASON, noQuorumReason(quorum));
         }
-        else if (this.hub instanceof LocalHub local && local.isCutOff()) {
+        else if (this.hub.isCutOff()) {
             health = Health.outOfService()
                 .withDetail(REASON,
                         "this member's children are suspended, because it has neither the votes of all members nor"
                                 + " a recent commit in the database. Check that it reaches the primary server, and that commits complete in time.");
         }
-        else if (this.hub instanceof LocalHub local && this.failingShare > 0 && !this.proven) {
-            health = unproven(local, unhealthy).map((reason) -> Health.outOfService().withDetail(REASON, reason))
+        else if (this.failingShare > 0 && !this.proven) {
+            health = unproven(unhealthy).map((reason) -> Health.outOfService().withDetail(REASON, reason))
                 .orElse(health);
         }
         if (quorum.required() == 0) {

@@ -13,7 +13,8 @@ import io.processhub.internal.coordination.RecoverySettings;
 import io.processhub.internal.protocol.SharedSettings;
 
 /**
- * The settings that a hub runs with. They must be the same on every member.
+ * The settings that a hub runs with. They must be the same on every member. Inject this
+ * bean to read the configured strategies.
  *
  * @param hubId the ID of the hub
  * @param distribution the strategy that selects the owners of a child
@@ -89,52 +90,8 @@ public record HubSettings(String hubId, DistributionStrategy distribution, Redun
             MigrationStrategy migration, SynchronizationStrategy synchronization,
             PartitionToleranceStrategy partitionTolerance, LeaseSettings lease, RestartPolicy restart) {
         this(hubId, distribution, redundancy, migration, synchronization, partitionTolerance, lease, restart,
-                HELLO_INTERVAL, RETRY_DELAY, TOMBSTONE_RETENTION);
-    }
-
-    /**
-     * Create settings with the default recovery settings and crash window.
-     * @param hubId the ID of the hub
-     * @param distribution the distribution strategy
-     * @param redundancy the redundancy strategy
-     * @param migration the migration strategy
-     * @param synchronization the synchronization strategy
-     * @param partitionTolerance the partition tolerance strategy
-     * @param lease the lease settings
-     * @param restart the default restart policy
-     * @param helloInterval the interval at which this member announces itself
-     * @param retryDelay the delay before a failed operation is retried
-     * @param tombstoneRetention how long the records of stopped children are retained
-     */
-    public HubSettings(String hubId, DistributionStrategy distribution, RedundancyStrategy redundancy,
-            MigrationStrategy migration, SynchronizationStrategy synchronization,
-            PartitionToleranceStrategy partitionTolerance, LeaseSettings lease, RestartPolicy restart,
-            Duration helloInterval, Duration retryDelay, Duration tombstoneRetention) {
-        this(hubId, distribution, redundancy, migration, synchronization, partitionTolerance, lease, restart,
-                helloInterval, retryDelay, tombstoneRetention, RecoverySettings.DEFAULT);
-    }
-
-    /**
-     * Create settings with the default crash window and no shared settings.
-     * @param hubId the ID of the hub
-     * @param distribution the distribution strategy
-     * @param redundancy the redundancy strategy
-     * @param migration the migration strategy
-     * @param synchronization the synchronization strategy
-     * @param partitionTolerance the partition tolerance strategy
-     * @param lease the lease settings
-     * @param restart the default restart policy
-     * @param helloInterval the interval at which this member announces itself
-     * @param retryDelay the delay before a failed operation is retried
-     * @param tombstoneRetention how long the records of stopped children are retained
-     * @param recovery the settings for restoring durable children
-     */
-    public HubSettings(String hubId, DistributionStrategy distribution, RedundancyStrategy redundancy,
-            MigrationStrategy migration, SynchronizationStrategy synchronization,
-            PartitionToleranceStrategy partitionTolerance, LeaseSettings lease, RestartPolicy restart,
-            Duration helloInterval, Duration retryDelay, Duration tombstoneRetention, RecoverySettings recovery) {
-        this(hubId, distribution, redundancy, migration, synchronization, partitionTolerance, lease, restart,
-                helloInterval, retryDelay, tombstoneRetention, recovery, SharedSettings.NONE, CRASH_WINDOW);
+                HELLO_INTERVAL, RETRY_DELAY, TOMBSTONE_RETENTION, RecoverySettings.DEFAULT, SharedSettings.NONE,
+                CRASH_WINDOW);
     }
 
     /**

@@ -41,7 +41,8 @@ final class StubDistributionContext implements DistributionContext {
 
     static Member member(int number, double weight, Map<String, String> labels) {
         String name = "127.0.0.1:" + (5700 + number);
-        return new Member(new MemberId(name + "#boot"), "node-" + number, name, weight, labels, Member.Status.UP);
+        return new Member(new MemberId(name + "#boot"), "node-" + number, name, weight, labels, Member.Status.UP,
+                Member.Application.UNKNOWN, name);
     }
 
     static List<ChildSpec> specs(int count) {

@@ -26,7 +26,6 @@ import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateLoader;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.transaction.StateBinding;
-import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.transaction.TransactionalState;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.internal.type.InjectedState;
@@ -310,7 +309,6 @@ public final class ActingClaim {
         CodeOwner owner = new CodeOwner(this.spec.key(), this.spec.type(), this.host.monitor(), null,
                 this.host.transactionOwner(this.executionState::holdsClaim));
         try (Execution _ = new Execution(Kind.ROLE_CHANGE, owner, "its promotion to the active replica").begin()) {
-            TransactionOwner.preserveConnectionClass();
             synchronized (this.lock) {
                 if (isLatest(claim)) {
                     loadAndPromote(claim);

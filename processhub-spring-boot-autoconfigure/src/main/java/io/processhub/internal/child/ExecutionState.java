@@ -9,7 +9,6 @@ import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.StateOwner;
 import io.processhub.internal.time.Time;
-import io.processhub.internal.transaction.TransactionOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,10 +170,7 @@ public final class ExecutionState implements StateOwner {
 
     @Override
     public Runnable delegate(Runnable task) {
-        return ThreadContext.delegate(() -> {
-            TransactionOwner.preserveConnectionClass();
-            task.run();
-        });
+        return ThreadContext.delegate(task);
     }
 
     private boolean isLimited() {

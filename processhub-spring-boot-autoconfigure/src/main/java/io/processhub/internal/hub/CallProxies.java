@@ -107,7 +107,8 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
     private List<String> workerTypes(Class<?> api, boolean entities) {
         if (awaitsWorker()) {
             throw new ChildCallException(ChildKey.of(api.getName()), ChildCallException.Reason.NO_QUORUM,
-                    "The child type cannot be looked up, because " + WorkerView.NO_WORKER + ". Retry later.", null);
+                    "The child type cannot be looked up, because " + WorkerView.NO_WORKER + ". Retry later.", null,
+                    false, false);
         }
         return (this.hub.run().view() instanceof WorkerView workers) ? workers.typesOf(api, entities) : List.of();
     }

@@ -107,7 +107,7 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
             throw new ChildCallException(message.receiver(), ChildCallException.Reason.OVERLOADED,
                     "child '" + message.receiver() + "': the message was not sent, because " + limit
                             + " messages are waiting for this child (processhub.messages.max-backlog)",
-                    null);
+                    null, false, false);
         }
     }
 

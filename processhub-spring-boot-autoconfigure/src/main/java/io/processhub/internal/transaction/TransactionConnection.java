@@ -61,14 +61,12 @@ final class TransactionConnection implements TransactionSynchronization {
     /** While this holds, the transaction may be idle for any time. */
     private @Nullable BooleanSupplier keepAlive;
 
-    /** Whether the connection is only watched, and never joined. */
-    private boolean watchOnly;
-
     /**
-     * Whether the application can cast a lazy connection to its original class. Otherwise
-     * it receives a {@link ConnectionProxy}, which also observes plain JDBC.
+     * Whether the connection is only watched, and never joined. A lazy connection then
+     * keeps its class. Otherwise the application receives a {@link ConnectionProxy},
+     * which also observes plain JDBC.
      */
-    private boolean preservesClass;
+    private boolean watchOnly;
 
     private boolean flushed;
 
@@ -125,7 +123,6 @@ final class TransactionConnection implements TransactionSynchronization {
                 return true;
             }
             connection.keepAlive = owner.holdsClaim();
-            connection.preservesClass = owner.preservesClass();
             return connection.open();
         }
         catch (RuntimeException ex) {
@@ -167,7 +164,6 @@ final class TransactionConnection implements TransactionSynchronization {
     /** Only watch the connection, for a failover and for an abandoned statement. */
     void watch() {
         this.watchOnly = true;
-        this.preservesClass = true;
         open();
     }
 
@@ -203,7 +199,7 @@ final class TransactionConnection implements TransactionSynchronization {
     }
 
     private void joinAtFirstUse(ConnectionHolder holder) {
-        if (!this.preservesClass) {
+        if (!this.watchOnly) {
             wrap(holder, ConnectionProxy.class.getClassLoader(), ConnectionProxy.class);
             if (holder.isOpen()) {
                 // Code that already has the connection bypasses the proxy.
@@ -227,7 +223,7 @@ final class TransactionConnection implements TransactionSynchronization {
 
     /** The request makes Hibernate obtain its connection, which may itself be lazy. */
     private void beforeFirstRequest(ConnectionHolder holder) {
-        if (this.resolved || this.released || !this.preservesClass) {
+        if (this.resolved || this.released || !this.watchOnly) {
             return;
         }
         if (mayBeLazy(holder)) {
@@ -254,7 +250,7 @@ final class TransactionConnection implements TransactionSynchronization {
 
     private void wrap(ConnectionHolder holder, @Nullable ClassLoader loader, Class<?>... interfaces) {
         ConnectionHandle handle = Objects.requireNonNull(holder.getConnectionHandle());
-        Connection original = (this.preservesClass || holder.isOpen()) ? holder.getConnection() : null;
+        Connection original = (this.watchOnly || holder.isOpen()) ? holder.getConnection() : null;
         Object observed = Proxy.newProxyInstance(loader, interfaces, (proxy, method, arguments) -> {
             if (FIRST_USE.contains(method.getName())) {
                 CodeTimeout.beforeSql();
@@ -267,7 +263,7 @@ final class TransactionConnection implements TransactionSynchronization {
                     join();
                 }
             }
-            if (!this.preservesClass && method.getName().equals("getTargetConnection")) {
+            if (!this.watchOnly && method.getName().equals("getTargetConnection")) {
                 return DataSourceUtils.getTargetConnection(handle.getConnection());
             }
             return switch (method.getName()) {

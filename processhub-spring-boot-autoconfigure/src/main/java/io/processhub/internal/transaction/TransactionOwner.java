@@ -11,24 +11,6 @@ import io.processhub.internal.store.TransactionalStore;
  * in them.
  *
  * @param holdsClaim whether the instance may still hold locks; may block
- * @param preservesClass whether the code can cast a lazy connection to its original class
  */
-public record TransactionOwner(TransactionalStore database, BooleanSupplier holdsClaim,
-        boolean preservesClass) implements ThreadContext.Owner {
-
-    public TransactionOwner(TransactionalStore database, BooleanSupplier holdsClaim) {
-        this(database, holdsClaim, false);
-    }
-
-    /**
-     * Preserve the class of lazy connections while the current thread has its owner.
-     * Released applications can rely on that class in the callbacks of a handover.
-     */
-    public static void preserveConnectionClass() {
-        ThreadContext context = ThreadContext.current();
-        if (context.owner() instanceof TransactionOwner owner) {
-            context.withOwner(new TransactionOwner(owner.database(), owner.holdsClaim(), true)).bind();
-        }
-    }
-
+public record TransactionOwner(TransactionalStore database, BooleanSupplier holdsClaim) implements ThreadContext.Owner {
 }

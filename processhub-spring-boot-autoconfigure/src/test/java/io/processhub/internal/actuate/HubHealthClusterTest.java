@@ -9,7 +9,6 @@ import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.actuate.HubHealthAutoConfiguration;
 import io.processhub.actuate.HubHealthIndicator;
-import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
@@ -131,8 +130,6 @@ class HubHealthClusterTest {
             assertThat(indicator.health().getDetails()).hasEntrySatisfying("restarting",
                     (restarting) -> assertThat(restarting).asString()
                         .contains("count=1", "children=[a]", "no such market"));
-            assertThat(new HubHealthIndicator(context.getBean(Hub.class), context.getBean(HubLifecycle.class)).health()
-                .getStatus()).isEqualTo(Status.UP);
         });
         this.runner.withPropertyValues("management.health.processhub.failing-share=2")
             .run((context) -> assertThat(context).getFailure()

@@ -253,9 +253,9 @@ class CallLanesTest {
     @Test
     void rejectedRetryLeavesTheOutcomeUnknown() {
         for (RuntimeException rejection : List.of(new ChildPausedException(KEY), new HubNotRunningException("test"),
-                new ChildCallException(KEY, Reason.NOT_SUPPORTED, "older version", null))) {
+                new ChildCallException(KEY, Reason.NOT_SUPPORTED, "older version", null, false, false))) {
             Queue<RuntimeException> failures = new ArrayDeque<>(
-                    List.of(new ChildCallException(KEY, Reason.MEMBER_GONE, "down", null), rejection));
+                    List.of(new ChildCallException(KEY, Reason.MEMBER_GONE, "down", null, false, false), rejection));
             CallRetries retries = new CallRetries(Time.nanos() + TimeUnit.MINUTES.toNanos(1),
                     (_) -> CompletableFuture.failedFuture(failures.remove()));
             assertThat(failure(retries.start(IdempotencyKey.of("pay", "key", "user")))).isIn(Reason.TIMED_OUT,

@@ -60,7 +60,7 @@ class UndefinedTypesClusterTest {
         insert("other", "foreign");
         awaitReported(member, "[wallet]");
         LocalHub hub = hub(member);
-        assertThat(new HubHealthIndicator(hub, this.cluster.context(member)).health().getStatus()).isEqualTo(Status.UP);
+        assertThat(TestApplications.health(this.cluster.context(member)).getStatus()).isEqualTo(Status.UP);
         await().untilAsserted(() -> assertThat(output).contains(WARNING + " [wallet]", "Restore each name"));
 
         insert("default", "wallets");

@@ -83,7 +83,8 @@ class ZoneAwareDistributionTest {
     private static List<Member> members(String label, String zones) {
         return IntStream.range(0, zones.length())
             .mapToObj((i) -> new Member(new MemberId("m" + i), "", "m" + i, 1,
-                    (zones.charAt(i) == '-') ? Map.of() : Map.of(label, zones.substring(i, i + 1)), Member.Status.UP))
+                    (zones.charAt(i) == '-') ? Map.of() : Map.of(label, zones.substring(i, i + 1)), Member.Status.UP,
+                    Member.Application.UNKNOWN, "m" + i))
             .toList();
     }
 

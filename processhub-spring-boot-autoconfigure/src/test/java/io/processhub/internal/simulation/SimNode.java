@@ -105,7 +105,8 @@ final class SimNode {
         this.name = name;
         this.place = place;
         this.address = name;
-        this.self = new Member(new MemberId(name), "", place, 1, simulation.labels(place), Member.Status.UP)
+        this.self = new Member(new MemberId(name), "", place, 1, simulation.labels(place), Member.Status.UP,
+                Member.Application.UNKNOWN, place)
             .withApplication(simulation.setup().application());
         this.coordinator = new HubCoordinator(settings, this.self, this.view, (kind) -> true, 0);
         this.children = new SimChildren(simulation, this.scheduler, this);

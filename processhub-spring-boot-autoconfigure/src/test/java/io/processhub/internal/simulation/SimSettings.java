@@ -18,6 +18,7 @@ import io.processhub.coordination.HubSettings;
 import io.processhub.distribution.BoundedLoad;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.coordination.LeaseSettings;
+import io.processhub.internal.coordination.RecoverySettings;
 import io.processhub.internal.protocol.OwnerStrategies;
 import io.processhub.internal.protocol.SharedSettings;
 import io.processhub.internal.restart.HeartbeatTimer;
@@ -170,7 +171,8 @@ final class SimSettings {
                 withFaults(SynchronizationStrategy.class, this.synchronization),
                 withFaults(PartitionToleranceStrategy.class, this.tolerance), this.lease, this.restart,
                 HubSettings.HELLO_INTERVAL, HubSettings.RETRY_DELAY,
-                (this.bug == Bug.NO_TOMBSTONES) ? Duration.ZERO : this.tombstoneRetention)
+                (this.bug == Bug.NO_TOMBSTONES) ? Duration.ZERO : this.tombstoneRetention, RecoverySettings.DEFAULT,
+                SharedSettings.NONE, HubSettings.CRASH_WINDOW)
             .with(shared(name).withLimits(this.startIntervals, List.of()));
     }
 

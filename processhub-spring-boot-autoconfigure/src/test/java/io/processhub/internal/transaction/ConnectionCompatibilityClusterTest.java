@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 import org.springframework.aop.framework.Advised;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -58,7 +56,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** What a released application can do with a transaction's connection and its holder. */
+/** What an application can do with a transaction's connection and its holder. */
 @Tag("transactions")
 @Tag("database")
 @Tag("messages")
@@ -114,16 +112,6 @@ class ConnectionCompatibilityClusterTest {
     }
 
     @Test
-    void callbacksOfAMoveCanCastALazyConnection() throws Exception {
-        Runnable move = prepareMove();
-        FutureTask<?> ready = castsIn("readyToMove", false);
-        FutureTask<?> export = castsIn("exportState", false);
-        move.run();
-        assertPasses(ready);
-        assertPasses(export);
-    }
-
-    @Test
     void idleTimeoutOfAMovesCallbackSurvivesARollbackToASavepoint() throws Exception {
         Runnable move = prepareMove();
         FutureTask<?> check = withEachKind(
@@ -146,28 +134,6 @@ class ConnectionCompatibilityClusterTest {
         TestMember other = members.get(1 - members.indexOf(this.cluster.kit().awaitRunning(id)));
         this.cluster.hub().ask(id, "ready?", String.class).join();
         return () -> this.cluster.hub().move(id, other.hub().localMember().id()).join();
-    }
-
-    @Tag("long")
-    @Test
-    void promotionCanCastALazyConnection() throws Exception {
-        try (TestDatabase server = TestDatabase.postgres();
-                AccountCluster replicas = new AccountCluster(server.url(), List.of(WithoutEntities.class),
-                        "processhub.redundancy.strategy=replication",
-                        "processhub.redundancy.replication.model=active-passive")) {
-            Moving.created.set(0);
-            String id = replicas.start("casting", null).id();
-            await().until(() -> Moving.created.get() >= 2);
-            String active = replicas.hub().ask(id, "ready?", String.class).join();
-            FutureTask<?> check = castsIn("importState", false);
-            replicas.kit()
-                .members()
-                .stream()
-                .filter((member) -> member.hub().localMember().id().value().equals(active))
-                .toList()
-                .forEach(replicas.kit()::kill);
-            assertPasses(check);
-        }
     }
 
     @Test
@@ -336,12 +302,6 @@ class ConnectionCompatibilityClusterTest {
 
     }
 
-    @EnableAutoConfiguration
-    @Import(Moving.class)
-    static class WithoutEntities {
-
-    }
-
     static class Source implements ChildSource {
 
         @Override
@@ -355,22 +315,10 @@ class ConnectionCompatibilityClusterTest {
     @HubProcess("casting")
     record Moving(ChildContext<Void> child) implements MessageReceiver<String>, Handover<String> {
 
-        static final AtomicInteger created = new AtomicInteger();
-
-        Moving {
-            created.incrementAndGet();
-        }
-
         @Override
         public String receive(String message) {
             this.child.saveAndWait(message);
             return this.child.member().value();
-        }
-
-        @Override
-        public boolean readyToMove() {
-            runCheck("readyToMove");
-            return true;
         }
 
         @Override
@@ -381,7 +329,6 @@ class ConnectionCompatibilityClusterTest {
 
         @Override
         public void importState(String state) {
-            runCheck("importState");
         }
 
     }

@@ -216,7 +216,8 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
      */
     public ClusterProperties validated() {
         // A member validates its weight and its labels.
-        Member _ = new Member(new MemberId("example"), "", "example", this.weight, this.labels, Member.Status.UP);
+        Member _ = new Member(new MemberId("example"), "", "example", this.weight, this.labels, Member.Status.UP,
+                Member.Application.UNKNOWN, "example");
         timeouts().validate();
         PropertyValidation.check(this.join.minMembers > 0, "join.min-members", this.join.minMembers, "1 or more");
         Duration wait = this.join.maxWait;
