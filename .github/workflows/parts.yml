@@ -39,8 +39,6 @@ jobs:
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git jq procps unzip
       - uses: actions/checkout@v5
         with:
-          # The tests of rolling upgrades build the previous release from the history.
-          fetch-depth: 0
           persist-credentials: false
       - name: Let Git read the checkout, which belongs to the runner's user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -140,9 +140,9 @@ public final class TenantInstance {
                 .count();
         }
 
-        @GetMapping("/library")
-        String library() {
-            return ProcessHubTemplate.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+        @GetMapping("/version")
+        String version() {
+            return this.local.getObject().localMember().application().version();
         }
 
         @ExceptionHandler

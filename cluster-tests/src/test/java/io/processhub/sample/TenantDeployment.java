@@ -45,13 +45,11 @@ final class TenantDeployment extends Platform {
 
     private final Map<Integer, CpuLimit> limits = new HashMap<>();
 
-    private final List<String> options;
+    private List<String> options;
 
     private double cores;
 
-    private List<String> classPath = TestJvm.classPath();
-
-    private Supplier<TestJvm.Builder> jvms = () -> productionJvm(TenantInstance.class).classPath(this.classPath);
+    private Supplier<TestJvm.Builder> jvms = () -> productionJvm(TenantInstance.class);
 
     private int lastPlace;
 
@@ -72,21 +70,14 @@ final class TenantDeployment extends Platform {
         this.jvms = () -> AotCache.jvm(TenantInstance.class);
     }
 
-    /** Use only C1, but no AOT cache, so that the class path can change. */
-    void useSmallJvmsWithoutCache() {
-        this.jvms = () -> TestJvm.of(TenantInstance.class)
-            .classPath(this.classPath)
-            .options("-Dhazelcast.partition.count=271");
-    }
-
     /** Use production JVMs with the AOT cache of the documented training run. */
     void useTrainedJvms() throws IOException {
         this.jvms = AotCache.trainForProduction(TenantInstance.class);
     }
 
-    /** Set the class path of the instances that start from now on. */
-    void useClassPath(List<String> classPath) {
-        this.classPath = classPath;
+    /** Set the application's version for the instances that start from now on. */
+    void useVersion(String version) {
+        this.options = List.of(TestCluster.merge(this.options, "spring.application.version=" + version));
     }
 
     /** Start workers at once, without waiting for them. */

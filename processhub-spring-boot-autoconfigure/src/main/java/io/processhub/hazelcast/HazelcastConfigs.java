@@ -27,7 +27,6 @@ import io.processhub.internal.hazelcast.WireFactory;
 import io.processhub.internal.hazelcast.bridge.InitialLoadService;
 import io.processhub.internal.hazelcast.bridge.MapMergeService;
 import io.processhub.internal.hazelcast.bridge.SteadyClock;
-import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.hazelcast.map.HigherEpochMergePolicy;
@@ -36,6 +35,7 @@ import io.processhub.internal.hazelcast.map.RegistryMapStore;
 import io.processhub.internal.hazelcast.map.ShutdownFlush;
 import io.processhub.internal.hazelcast.map.StateMapStore;
 import io.processhub.internal.hazelcast.map.StoreRefusal;
+import io.processhub.internal.hazelcast.wire.ProtocolNumber;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
@@ -227,7 +227,7 @@ public final class HazelcastConfigs {
     private static Config complete(Config config, int backups) {
         SteadyClock.install();
         config.getSerializationConfig().addDataSerializableFactory(WireType.FACTORY_ID, new WireFactory());
-        HazelcastCluster.announceProtocol(config);
+        ProtocolNumber.announce(config);
         MapMergeService.register(config);
         if (config.getProperty(HazelcastRequirements.SHUTDOWN_HOOK) == null) {
             config.setProperty(HazelcastRequirements.SHUTDOWN_HOOK, "false");

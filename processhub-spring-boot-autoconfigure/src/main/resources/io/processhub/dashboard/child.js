@@ -39,13 +39,7 @@ function stateCard(context, state) {
       `Read at ${clock(state.readAt)}.`));
 }
 
-export const loadProgress = (hub, id) => read(hub, "progress", { id, limit: MAX_PROGRESS }).then(({ running = [] }) => running, (error) => {
-  // A load balancer may have chosen a member of an earlier version.
-  if (error.status !== 404) {
-    throw error;
-  }
-  return [];
-});
+export const loadProgress = (hub, id) => read(hub, "progress", { id, limit: MAX_PROGRESS }).then(({ running = [] }) => running);
 
 const progressValue = (work) => (work.status === "SHOWN" ? code(work.json, `Progress of ${work.method}`)
   : empty(work.status === "HIDDEN" ? `The value is hidden. See ${SHOW_VALUES}.` : "The value is too large, or cannot be serialized."));

@@ -20,17 +20,13 @@ import io.processhub.Role;
 import io.processhub.State;
 import io.processhub.support.CommandServer;
 import io.processhub.support.JvmCluster;
-import io.processhub.support.PreviousRelease;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TestDatabase;
-import io.processhub.support.TestJvm;
 import io.processhub.support.Timings;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -105,33 +101,22 @@ class StandbyDeploymentJvmTest {
 
     @Test
     @Tag("weekly")
-    void upgradeFromThePreviousReleaseAndRollbackLoseNoItem() throws IOException {
-        List<String> released = released();
-        try (JvmCluster cluster = cluster("releases")) {
-            cluster.useClassPath(released);
+    void deploymentAndRollbackLoseNoItem() throws IOException {
+        try (JvmCluster cluster = cluster("rollback")) {
             start(cluster, 2);
-
-            cluster.useClassPath(TestJvm.classPath());
             deploy(cluster, 2);
-            awaitBalance("an upgrade");
-            cluster.useClassPath(released);
-            deploy(cluster, 3);
-
+            awaitBalance("a deployment");
+            deploy(cluster, 1);
             assertEachItemIsStoredOnce();
         }
     }
 
     /** The two remaining standbys of a child must agree on which of them is promoted. */
-    @ParameterizedTest
-    @ValueSource(ints = { 0, 1 })
+    @Test
     @Tag("weekly")
-    void boundedLoadPromotesAStandbyBesideThePreviousRelease(int old) throws IOException {
-        try (JvmCluster cluster = cluster("bounded-load-" + old, "processhub.distribution.strategy=bounded-load",
+    void boundedLoadPromotesOneOfTwoStandbys() throws IOException {
+        try (JvmCluster cluster = cluster("bounded-load", "processhub.distribution.strategy=bounded-load",
                 "processhub.distribution.bounded-load.epsilon=0.01")) {
-            for (int i = 0; i < MEMBERS; i++) {
-                cluster.useClassPath((i == old) ? released() : TestJvm.classPath());
-                join(cluster, 1);
-            }
             start(cluster, 3);
             eventually().until(() -> cluster.ask(0, "replicas") == 3 * CHILDREN);
 
@@ -140,10 +125,6 @@ class StandbyDeploymentJvmTest {
             await().untilAsserted(() -> assertConnected(MEMBERS - 1));
             assertEachItemIsStoredOnce();
         }
-    }
-
-    private static List<String> released() throws IOException {
-        return PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build(PreviousRelease.COMMIT));
     }
 
     private JvmCluster cluster(String name, String... more) throws IOException {

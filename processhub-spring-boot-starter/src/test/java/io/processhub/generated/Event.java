@@ -35,12 +35,6 @@ enum Event {
         run.members().heal();
     }),
 
-    /** The first member runs the previous release until a new one replaces it. */
-    PREVIOUS_RELEASE(15, (run) -> {
-        run.awaitRound();
-        run.members().leave(run.retireOldest());
-    }),
-
     /** The server ends all sessions repeatedly, some of them during a commit. */
     LOST_CONNECTIONS(30, (run) -> {
         for (int i = 0; i < 10; i++) {
@@ -77,8 +71,6 @@ enum Event {
     boolean suits(Plan plan) {
         return switch (this) {
             case LONG_SNAPSHOT, LOST_CONNECTIONS, DATABASE_CRASH, SWITCHOVER -> true;
-            // That release stops working under some delays.
-            case PREVIOUS_RELEASE -> plan.all(Delay.class).isEmpty();
             // The harnesses wait for Hazelcast's migrations, and for a start, only for a
             // minute.
             case LEAVE, DRAIN, KILL, SIGKILL -> plan.delay(Delay.Of.NETWORK).toMillis() <= 300;
@@ -87,7 +79,7 @@ enum Event {
     }
 
     boolean removesMember() {
-        return this == LEAVE || this == KILL || this == SIGKILL || this == PREVIOUS_RELEASE;
+        return this == LEAVE || this == KILL || this == SIGKILL;
     }
 
     boolean needsSecondMember() {
@@ -95,7 +87,7 @@ enum Event {
     }
 
     boolean needsJvms() {
-        return this == SIGKILL || this == PAUSE || this == PREVIOUS_RELEASE;
+        return this == SIGKILL || this == PAUSE;
     }
 
 }

@@ -87,10 +87,6 @@ record Plan(long seed, List<Enum<?>> choices) {
         if (new Plan(seed, List.copyOf(choices)).isDisruptive() && choices.remove(Feature.POSTPONED_AFTER_COMMITS)) {
             choices.add(Feature.POSTPONED_MESSAGES);
         }
-        // The previous release has no heartbeats.
-        if (choices.contains(Event.PREVIOUS_RELEASE) && choices.remove(Feature.HEARTBEATS)) {
-            choices.add(Feature.REPLICAS);
-        }
         return new Plan(seed, List.copyOf(choices));
     }
 

@@ -28,9 +28,7 @@ import io.processhub.generated.Plan.Sizes;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.JvmCluster;
 import io.processhub.support.PostgresServer;
-import io.processhub.support.PreviousRelease;
 import io.processhub.support.SmallSizes;
-import io.processhub.support.TestJvm;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
@@ -217,8 +215,6 @@ final class Run implements AutoCloseable {
         loops.add(inBackground(() -> observeWaits(waits)));
         List<Event> events = new ArrayList<>(this.plan.all(Event.class));
         Collections.shuffle(events, this.random);
-        // The member of the previous release is the oldest.
-        events.sort((one, other) -> Boolean.compare(other == Event.PREVIOUS_RELEASE, one == Event.PREVIOUS_RELEASE));
         for (Event event : events) {
             Thread.sleep(random(3000));
             System.out.println("Injecting " + event);
@@ -395,15 +391,9 @@ final class Run implements AutoCloseable {
 
     void join() throws IOException {
         int member = this.started++;
-        boolean previous = member == 0 && this.plan.has(Event.PREVIOUS_RELEASE);
-        if (this.members instanceof Members.Jvms) {
-            jvms().useClassPath(previous
-                    ? PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build(PreviousRelease.COMMIT))
-                    : TestJvm.classPath());
-        }
         List<String> properties = new ArrayList<>(
                 List.of("spring.application.version=" + (this.plan.has(Setting.VERSIONS) ? member : "")));
-        if (!previous && this.plan.has(Sizes.SMALL_SIZES)) {
+        if (this.plan.has(Sizes.SMALL_SIZES)) {
             properties.add("test.small-sizes=" + this.plan.seed());
         }
         this.members.join(member, properties.toArray(String[]::new));

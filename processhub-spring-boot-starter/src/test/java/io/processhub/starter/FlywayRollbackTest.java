@@ -1,7 +1,5 @@
 package io.processhub.starter;
 
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -12,12 +10,7 @@ import java.util.concurrent.Future;
 import javax.sql.DataSource;
 
 import io.processhub.internal.store.jdbc.DurableTables;
-import io.processhub.support.PreviousRelease;
 import io.processhub.support.TestDatabase;
-import liquibase.Scope;
-import liquibase.changelog.FastCheckService;
-import liquibase.exception.LiquibaseException;
-import liquibase.integration.spring.SpringLiquibase;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +18,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -86,37 +78,6 @@ class FlywayRollbackTest {
                     callback))
                 .isZero();
         }
-    }
-
-    /** The script of an earlier release added a column and its index in one statement. */
-    @Tag("long")
-    @Test
-    void mySqlHistoriesWithTheReleasedScriptsStayValid() throws Exception {
-        String script = "io/processhub/schema/mysql";
-        try (TestDatabase server = TestDatabase.mySql();
-                URLClassLoader released = new URLClassLoader(
-                        new URL[] { PreviousRelease.build("3044e2e6").toUri().toURL(),
-                                getClass().getProtectionDomain().getCodeSource().getLocation() },
-                        null)) {
-            assertThat(migrate(server.database(), "filesystem:" + PreviousRelease.build("3044e2e6").resolve(script)))
-                .isOne();
-            runLiquibase(server.database(), released);
-
-            assertThat(migrate(server.database(), "classpath:" + script)).isOne();
-            runLiquibase(server.database(), getClass().getClassLoader());
-
-            assertThat(server.jdbc().queryForList("select exectype from DATABASECHANGELOG order by id", String.class))
-                .containsExactly("RERAN", "EXECUTED");
-        }
-    }
-
-    private static void runLiquibase(DataSource database, ClassLoader scripts) throws LiquibaseException {
-        SpringLiquibase liquibase = new SpringLiquibase();
-        liquibase.setDataSource(database);
-        liquibase.setResourceLoader(new DefaultResourceLoader(scripts));
-        liquibase.setChangeLog("classpath:db/changelog/mysql-history.yaml");
-        Scope.getCurrentScope().getSingleton(FastCheckService.class).clearCache();
-        liquibase.afterPropertiesSet();
     }
 
     private static void verify(String vendor, String url, int members) throws Exception {

@@ -139,7 +139,7 @@ final class StartLimits {
     }
 
     private Map<String, Duration> announcedBy(MemberId id) {
-        return Objects.requireNonNullElse(this.member.membership().profile(id).startIntervals(), Map.of());
+        return this.member.membership().profile(id).startIntervals();
     }
 
     private void update(Limit limit, Duration interval, Member issuer) {

@@ -270,7 +270,7 @@ final class EntityEraser {
         List<EntityRow> found = limited(() -> rows.findEntity(entity));
         if (found.isEmpty() && !this.dryRun) {
             this.host.requireChanges();
-            // An earlier version does not name the owners of keys.
+            // Stored keys may lack their owner.
             limited(() -> {
                 rows.deleteKeys(entity);
                 return true;

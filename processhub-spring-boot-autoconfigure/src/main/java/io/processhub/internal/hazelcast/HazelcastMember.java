@@ -15,6 +15,7 @@ import com.hazelcast.instance.EndpointQualifier;
 import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
 import io.processhub.internal.hazelcast.bridge.MemberLauncher;
+import io.processhub.internal.hazelcast.wire.ProtocolNumber;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
 
@@ -72,10 +73,10 @@ public final class HazelcastMember {
     private static HubStartException joinFailure(IllegalStateException cause) {
         return new HubStartException(
                 "This member failed to join the cluster. It runs Hazelcast " + HazelcastInternals.version()
-                        + ". Cause: " + cause.getMessage() + ".",
-                "Use the same major and minor version of Hazelcast on all members. Spring Boot chooses the version unless"
-                        + " the build overrides it, and changing the version requires a stop of all members. For "
-                        + "other causes, see the com.hazelcast log messages above.",
+                        + " and ProcessHub protocol " + ProtocolNumber.OWN + ". Cause: " + cause.getMessage() + ".",
+                "Use the same protocol number of ProcessHub, and the same major and minor version of Hazelcast, on all members."
+                        + " Changing either requires a stop of all members. Spring Boot chooses the version of Hazelcast unless"
+                        + " the build overrides it. The com.hazelcast log messages above name the cause.",
                 cause);
     }
 

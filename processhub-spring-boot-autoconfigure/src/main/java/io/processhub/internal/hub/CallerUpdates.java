@@ -44,7 +44,7 @@ final class CallerUpdates {
 
     private final Cluster cluster;
 
-    private final LimitMessage.Limits limits;
+    private final List<LimitMessage.Limit> limits;
 
     private final Supplier<Map<String, List<String>>> entityTypes;
 
@@ -64,7 +64,7 @@ final class CallerUpdates {
     private final Job job = Job.onDemand(Job.TICK, "inform the members that only call", this::announce);
 
     CallerUpdates(MemberContext member, Cluster cluster, ChildTypes types, MessageSettings messages) {
-        this.limits = new LimitMessage.Limits(messages.limits());
+        this.limits = messages.limits();
         this.member = member;
         this.view = member.view().records();
         this.cluster = cluster;

@@ -38,7 +38,6 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
     public void received(Message message) {
         switch (message) {
             case Message.Hello hello -> {
-                this.control.checkVersion(hello);
                 this.hosting.delivery().limits().introduced(hello.member().id(), hello.profile().limits());
                 this.states.introduced(hello.member().node());
                 this.calling.notifications().renewSoon();

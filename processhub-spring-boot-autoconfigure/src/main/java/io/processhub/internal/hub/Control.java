@@ -1,9 +1,7 @@
 package io.processhub.internal.hub;
 
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -13,9 +11,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.message.limit.MessageLimits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.Message;
-import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.time.Polling;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,9 +57,6 @@ final class Control implements Participation {
     /** The size last passed to the {@link QuorumGuard}. Used only by the event loop. */
     private int guardedSize = -1;
 
-    /** The names of the members that are too old to share a cluster with this one. */
-    private final Set<String> unsupported = ConcurrentHashMap.newKeySet();
-
     Control(HubSetup setup, MemberContext member, Coordination coordination, Hosting hosting, Calling calling,
             PeriodicWork work, SourceRefreshes refreshes, Erasures erasures) {
         this.erasures = erasures;
@@ -101,7 +94,6 @@ final class Control implements Participation {
         this.work.startHosting();
         startLoop();
         awaitRegistry(before != null);
-        requireSupportedMembers();
         this.work.startCoordinating(this.callers, this.stalls);
     }
 
@@ -142,26 +134,6 @@ final class Control implements Participation {
         if (restarted) {
             // After a restart, a sole member has no other way to find its children.
             Polling.await(() -> hasScannedRegistry() || !gate.isOpen(), FIRST_SYNC_TIMEOUT);
-        }
-    }
-
-    /**
-     * Some older snapshots announce the same protocol, and differ only in their hello.
-     */
-    void checkVersion(Message.Hello hello) {
-        LimitMessage.Limits limits = hello.profile().limits();
-        if ((limits == null || !limits.reportsActivity()) && this.unsupported.add(hello.member().name())) {
-            log.error("Member {} runs a version of ProcessHub that is older than snapshot 3044e2e6, and cannot share a"
-                    + " cluster with this version. Stop it now.", hello.member().name());
-        }
-    }
-
-    private void requireSupportedMembers() throws InterruptedException {
-        if (!this.unsupported.isEmpty()) {
-            stop(Duration.ZERO);
-            throw new HubStartException("The members " + this.unsupported
-                    + " run a version of ProcessHub that is older than snapshot 3044e2e6, and cannot share a cluster with this version.",
-                    "Upgrade all members to snapshot 3044e2e6 first, or stop them all before you start this version.");
         }
     }
 

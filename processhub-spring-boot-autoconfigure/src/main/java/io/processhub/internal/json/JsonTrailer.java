@@ -1,9 +1,9 @@
 package io.processhub.internal.json;
 
 /**
- * Data that follows a JSON value as whitespace. Earlier releases parse the same text and
- * ignore the trailer, whereas they would reject or misread any other addition. A trailer
- * is its marker, followed by a space for each bit that is 0 and a tab for each 1.
+ * Data that follows a JSON value as whitespace. Stored replies and arguments may lack it,
+ * and a JSON parser ignores it. A trailer is its marker, followed by a space for each bit
+ * that is 0 and a tab for each 1.
  */
 enum JsonTrailer {
 

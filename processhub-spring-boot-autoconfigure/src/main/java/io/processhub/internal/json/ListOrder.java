@@ -24,8 +24,8 @@ import tools.jackson.databind.jsontype.TypeDeserializer;
 
 /**
  * The order of the lists in a call's arguments, where {@link CanonicalArguments} ignores
- * it. It is stored with the reply, because members of earlier releases compare the hash
- * of the canonical text, which therefore cannot change.
+ * it. It is stored with the reply, because stored keys have the hash of the canonical
+ * text, which therefore cannot change.
  *
  * @param paths a hash of where the lists are, on which two versions of an application
  * disagree if one of them lacks a field or declares it as a set

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * What the hub itself knows about a message's last attempt. The error text cannot show
  * that, because the application writes a part of it.
  * <p>
- * The stored note begins with the number of attempts and the time of the next one, so
- * that it expires when an earlier version records another attempt.
+ * The stored note begins with the number of attempts and the time of the next one,
+ * because a stored row may have recorded another attempt without replacing its note.
  *
  * @param cause what the message waits for until its next attempt
  * @param text contains none of the application's values

@@ -47,8 +47,7 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
     static final Type CONTEXT = ResolvableType.forClassWithGenerics(Map.class, String.class, String.class).getType();
 
     /**
-     * The entries of the stored context that have the options, which earlier versions
-     * ignore.
+     * The entries of the stored context that have the options. Stored rows may lack them.
      */
     private static final String GROUP = StoredGroup.ENTRY;
 
@@ -145,8 +144,7 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
 
     /** Return the hash of a message's group, which is empty if it has none. */
     public static String groupKeyOf(StoredMessage message) {
-        // An earlier version stores no lane when it sends a compensation or retries a
-        // dead letter.
+        // The stored row of a compensation or a retried dead letter may lack its lane.
         return message.lane().equals(Lane.NONE) ? Lane.groupKey(groupOf(message)) : message.lane().groupKey();
     }
 

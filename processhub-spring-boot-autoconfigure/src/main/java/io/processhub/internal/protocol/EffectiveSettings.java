@@ -35,9 +35,6 @@ public final class EffectiveSettings {
 
     private volatile MovePause pause = MovePause.NONE;
 
-    /** Whether all members apply a child's own number of replicas. */
-    private volatile boolean childReplicas = true;
-
     private volatile boolean movesRoles = true;
 
     private Set<String> workedTypes = Set.of();
@@ -57,9 +54,8 @@ public final class EffectiveSettings {
 
     private void introduce() {
         this.member.membership()
-            .profile(this.member.self(),
-                    new MemberProfile(this.own.values(), this.pause, true, this.own.startIntervals(),
-                            new LimitMessage.Limits(this.own.messageLimits()), true, true, this.workedTypes));
+            .profile(this.member.self(), new MemberProfile(this.own.values(), this.pause, this.own.startIntervals(),
+                    this.own.messageLimits(), true, this.workedTypes));
     }
 
     /** Add child types that have worked on some member to this member's profile. */
@@ -86,14 +82,7 @@ public final class EffectiveSettings {
      * @param hubCopies the number that the redundancy strategy specifies
      */
     public int copies(ChildSpec spec, int hubCopies) {
-        ChildTraits traits = ChildTraits.of(spec.key());
-        if (!traits.neverOverlaps()) {
-            return this.childReplicas ? spec.replicas().orElse(hubCopies) : hubCopies;
-        }
-        // The previous release runs standbys of schedules.
-        boolean standbys = !this.childReplicas && !traits.startsOnDemand()
-                && this.strategies.redundancy().hasOneActive();
-        return standbys ? hubCopies : 1;
+        return ChildTraits.of(spec.key()).neverOverlaps() ? 1 : spec.replicas().orElse(hubCopies);
     }
 
     /**
@@ -142,10 +131,9 @@ public final class EffectiveSettings {
      */
     public boolean mergePause(MemberProfile theirs) {
 
-        MovePause received = theirs.pause();
-        boolean newer = received != null && received.isAfter(this.pause);
-        if (received != null && newer) {
-            adopt(received);
+        boolean newer = theirs.pause().isAfter(this.pause);
+        if (newer) {
+            adopt(theirs.pause());
         }
         return newer;
     }
@@ -170,9 +158,6 @@ public final class EffectiveSettings {
             .orElseGet(this.member.membership()::self);
         follow(oldest);
         MembershipView membership = this.member.membership();
-        this.childReplicas = membership.members()
-            .stream()
-            .allMatch((member) -> membership.profile(member.id()).childReplicas());
         this.movesRoles = membership.members()
             .stream()
             .allMatch((member) -> membership.profile(member.id()).movesRoles());

@@ -34,10 +34,7 @@ public record EntityRanges(ConsistentHashing ring) implements DistributionStrate
     /** No entity has this prefix, because a type name is never empty. */
     private static final String PREFIX = EntityKeys.PREFIX + "/";
 
-    /**
-     * Precedes the entity type in the type of a range, so that no earlier version tries
-     * to run it.
-     */
+    /** Precedes the entity type in the type of a range. */
     private static final String TYPE_PREFIX = "@range/";
 
     private static final int BITS = 10;

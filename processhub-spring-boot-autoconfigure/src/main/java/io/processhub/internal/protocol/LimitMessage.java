@@ -8,23 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message between the dispatcher of the limited stored messages and another member.
- * These messages bypass the coordinator, and are sent only to members that have announced
- * {@link Limits}.
+ * These messages bypass the coordinator.
  */
 public sealed interface LimitMessage extends Message {
-
-    /**
-     * The limits that a member has configured.
-     *
-     * @param reportsActivity {@code true} in every supported version
-     */
-    record Limits(List<Limit> limits, boolean reportsActivity) {
-
-        public Limits(List<Limit> limits) {
-            this(limits, true);
-        }
-
-    }
 
     /** A limit of the messages to some child types. */
     record Limit(String name, List<String> types, Allowance total, Allowance perGroup) {

@@ -28,10 +28,10 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
         CallMessage, EntityMessage, ErasureMessage, LimitMessage {
 
     /**
-     * The protocol version that this release announces, and the oldest that it works
-     * with.
+     * The protocol number. Members whose numbers differ do not share a cluster. Raise it
+     * when a message or another wire record changes its form or its meaning.
      */
-    int PROTOCOL = 4;
+    int PROTOCOL = 5;
 
     /**
      * Introduces the sender as a member that runs the hub.
@@ -88,7 +88,7 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
 
         /**
          * The reason for rejecting a start that would undo a stop. The receiver compares
-         * this text, so it must be the same in all versions.
+         * this text.
          */
         public static final String STOPPED = "it was stopped before its start was answered";
 
@@ -336,7 +336,7 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
      */
     record WorkerStatus(Member member, boolean serving, Map<String, List<String>> entityTypes,
             Map<String, List<String>> childTypes, boolean rejecting,
-            LimitMessage.@Nullable Limits limits) implements Message {
+            List<LimitMessage.Limit> limits) implements Message {
     }
 
     /**

@@ -9,7 +9,7 @@ package io.processhub.internal.protocol;
  */
 public record MovePause(long number, boolean on) {
 
-    static final MovePause NONE = new MovePause(0, false);
+    public static final MovePause NONE = new MovePause(0, false);
 
     /**
      * Return whether this request supersedes another. If both have the same number, the

@@ -223,13 +223,8 @@ public sealed interface RegistryCommand {
      * that the sender knows. It must also be at least the current time in milliseconds
      * since 1970, so that the more recent change wins if both sides of a partition
      * changed the spec.
-     * @param keepsPause unused, but part of the wire format
      */
-    record ChangeSpec(ChildSpec spec, long revision, boolean keepsPause) implements RegistryCommand {
-
-        public ChangeSpec(ChildSpec spec, long revision) {
-            this(spec, revision, true);
-        }
+    record ChangeSpec(ChildSpec spec, long revision) implements RegistryCommand {
 
         @Override
         public ChildKey key() {

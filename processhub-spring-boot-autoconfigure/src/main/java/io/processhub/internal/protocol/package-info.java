@@ -5,10 +5,8 @@
  * threads, clock, randomness, Spring or Hazelcast. A registry record is changed only by a
  * {@link RegistryCommand}, each of which is a single compare-and-set.
  * <p>
- * Members of different versions exchange these messages. The documentation of the {@code
- * hazelcast.wire} package describes which changes are compatible. To add a field to a
- * message, append a component to its Java record in this package; no other code needs to
- * change.
+ * To add a field to a message, add a component to its Java record in this package, and
+ * raise {@link Message#PROTOCOL}.
  */
 @NullMarked
 package io.processhub.internal.protocol;

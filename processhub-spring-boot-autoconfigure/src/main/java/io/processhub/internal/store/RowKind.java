@@ -27,7 +27,7 @@ public enum RowKind {
      * With the status {@code INTERRUPT}, the row requests the interrupt of a slot's
      * withdrawn messages that have a lower sequence number, or of the one message with an
      * ID. It has its own slot, so that neither a replacement nor a running attempt
-     * touches it. It has this kind so that every version purges it.
+     * touches it. It has this kind so that it is purged like a discarded message.
      */
     DISCARDED,
 

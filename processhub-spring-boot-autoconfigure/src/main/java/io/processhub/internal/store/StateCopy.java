@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * fences writers. It does not decide which state survives a merge, because an instance
  * that found no state has a high epoch too.
  * <p>
- * The first four components are those of {@link StoredState}, which is all that earlier
- * versions read and write.
+ * The first four components are those of {@link StoredState}.
  *
  * @param last the last write that changed the state or the alarm
  * @param base the last write of the previous instance that these bytes include
@@ -106,8 +105,7 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
     /**
      * Return whether a new start has replaced the state of a child that may still run.
      * The hub accepts such a start if the child's registry record was lost. An entry
-     * without a cluster may instead be left over from an earlier version or in the
-     * database.
+     * without a cluster may instead be left over in the database.
      */
     private boolean replacedWithoutStop(StateCopy before) {
         return this.bytes == null && before.hasContent() && before.lineage.cluster() != 0

@@ -24,11 +24,10 @@ import org.jspecify.annotations.Nullable;
  * alarm, and the replies to calls with an idempotency key. This class reads no clock, so
  * that simulation tests can use it. It is not thread-safe.
  * <p>
- * A state without an alarm or replies is stored unchanged, as in earlier versions.
- * Otherwise the bytes are: {@link #MAGIC}, the alarm time, {@link #evictedUpTo}, the
- * state, and the replies from oldest to newest. The identities and argument hashes of the
- * replies, and the time of the write, may follow at the end, where earlier versions
- * ignore them.
+ * A state without an alarm or replies is stored unchanged. Otherwise the bytes are:
+ * {@link #MAGIC}, the alarm time, {@link #evictedUpTo}, the state, and the replies from
+ * oldest to newest. The identities and argument hashes of the replies, and the time of
+ * the write, may follow at the end.
  */
 public final class StateEnvelope {
 
@@ -68,7 +67,7 @@ public final class StateEnvelope {
      * @param receivedAt when the call began, by the child's clock
      * @param reply the encoded reply; null until the call has ended
      * @param identity identifies the key, the method and the user independently of class
-     * names; null if an earlier version sent or stored the call
+     * names; null if the stored receipt lacks it
      * @param arguments a hash of the arguments, or 0 if they are not compared
      */
     public record Receipt(long sentAt, long receivedAt, byte @Nullable [] reply, @Nullable UUID identity,
@@ -313,9 +312,8 @@ public final class StateEnvelope {
     }
 
     /**
-     * Return the key under which a call's receipt is or will be stored. That is the hash
-     * by which earlier versions look it up, unless another user's call occupies that
-     * hash.
+     * Return the key under which a call's receipt is or will be stored. That is its hash,
+     * as in the rows that lack identities, unless another user's call occupies that hash.
      */
     public UUID keyOf(UUID hash, @Nullable UUID identity) {
         if (identity == null) {

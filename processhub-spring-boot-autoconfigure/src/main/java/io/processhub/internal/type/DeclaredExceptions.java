@@ -35,7 +35,7 @@ public final class DeclaredExceptions {
      */
     public static final String CONTEXT_ENTRY = "declared-exceptions";
 
-    /** The part that holds the {@link Violations}, which earlier versions ignore. */
+    /** The part that holds the {@link Violations}. */
     private static final String VIOLATIONS = "violations()";
 
     /** Replaces {@link #VIOLATIONS} if they do not concern the call's arguments. */

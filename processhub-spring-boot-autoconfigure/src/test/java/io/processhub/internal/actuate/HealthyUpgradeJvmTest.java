@@ -16,11 +16,9 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.Role;
 import io.processhub.support.CommandServer;
 import io.processhub.support.JvmCluster;
-import io.processhub.support.PreviousRelease;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TestDatabase;
-import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,8 +32,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Replaces three members of the previous release while they receive calls. An old member
- * stops only once a new one is ready. The new application also adds heartbeats.
+ * Deploys a second version of an application on three members while they receive calls.
+ * An old member stops only once a new one is ready. The new version adds heartbeats.
  */
 @Tag("actuator")
 @Tag("supervision")
@@ -57,12 +55,9 @@ class HealthyUpgradeJvmTest {
                                 TestCluster.LONG_LEASE, "spring.application.name=feeds", "spring.application.version=1",
                                 "test.database=" + database.url(), "management.endpoint.health.probes.enabled=true",
                                 "management.endpoint.health.group.readiness.include=readinessState,processHub"))) {
-            cluster.useClassPath(
-                    PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build(PreviousRelease.COMMIT)));
             cluster.start(MEMBERS);
             assertThat(cluster.sendAndWait(0, "start " + replicas)).isEqualTo("ok");
             awaitAllWorking(cluster);
-            cluster.useClassPath(TestJvm.classPath());
 
             try (RolloutTraffic<Integer> traffic = new RolloutTraffic<>(List.of(0, 1, 2),
                     (member) -> assertThat(cluster.sendAndWait(member, "call")).isEqualTo("ok"))) {

@@ -24,7 +24,6 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.StateSerializer;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.json.JsonStateSerializer;
-import io.processhub.support.PreviousRelease;
 import io.processhub.support.TestJvm;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
@@ -51,6 +50,8 @@ class TrainingIsolationJvmTest {
 
     private static final String CALLED = "Called bean: ";
 
+    private static final String RECORDING = "sockets.jfr";
+
     @TempDir
     Path directory;
 
@@ -62,13 +63,9 @@ class TrainingIsolationJvmTest {
                     "processhub.partition-tolerance.strategy=majority-quorum",
                     "processhub.cluster.join.members=127.0.0.1:" + peer.socket().getLocalPort() };
 
-            String released = train(
-                    PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build(PreviousRelease.COMMIT)),
-                    "released.jfr", properties);
-            String current = train(TestJvm.classPath(), "current.jfr", properties);
-            assertThat(calls(current)).isNotEmpty().isSubsetOf(calls(released));
+            assertThat(calls(train(properties))).containsExactly("lifecycle processor");
             assertThat(peer.accept()).as("connection to the application's cluster").isNull();
-            assertThat(RecordingFile.readAllEvents(this.directory.resolve("current.jfr"))
+            assertThat(RecordingFile.readAllEvents(this.directory.resolve(RECORDING))
                 .stream()
                 .filter((event) -> event.getEventType().getName().startsWith("jdk.Socket"))
                 .map((event) -> event.getString("address"))
@@ -76,11 +73,10 @@ class TrainingIsolationJvmTest {
         }
     }
 
-    private String train(List<String> classPath, String recording, String... properties) throws IOException {
+    private String train(String... properties) throws IOException {
         try (TestJvm jvm = TestJvm.of(Application.class)
-            .classPath(classPath)
             .options("-Dspring.context.exit=onRefresh", "-Dspring.main.web-application-type=none",
-                    "-Dtest.recording=" + this.directory.resolve(recording))
+                    "-Dtest.recording=" + this.directory.resolve(RECORDING))
             .start(properties)) {
             assertThat(jvm.exitCode()).withFailMessage(jvm::ending).isZero();
             return jvm.log();
@@ -88,7 +84,12 @@ class TrainingIsolationJvmTest {
     }
 
     private static List<String> calls(String log) {
-        return log.lines().filter((line) -> line.startsWith(CALLED)).sorted().toList();
+        return log.lines()
+            .filter((line) -> line.startsWith(CALLED))
+            .map((line) -> line.substring(CALLED.length()))
+            .distinct()
+            .sorted()
+            .toList();
     }
 
     @PlainApplication

@@ -17,6 +17,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.MovePause;
 import io.processhub.internal.protocol.StallStep;
 import io.processhub.internal.restart.QuarantineMark;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,8 +43,8 @@ class StartLimitsTest {
     @BeforeEach
     void meetIssuer() {
         this.one.nodes(A, B);
-        this.one.receive(new Message.Hello(B, true, false, false, true, new MemberProfile(Map.of(), null, true,
-                Map.of("worker", Duration.ofSeconds(1)), null, true, true, Set.of()), false));
+        this.one.receive(new Message.Hello(B, true, false, false, true, new MemberProfile(Map.of(), MovePause.NONE,
+                Map.of("worker", Duration.ofSeconds(1)), List.of(), true, Set.of()), false));
     }
 
     @Test
@@ -90,11 +91,11 @@ class StartLimitsTest {
     @Test
     void aLeavingIssuerIsReplaced() {
         assign(CHILD, null);
-        this.one.receive(
-                new Message.Hello(
-                        B.withStatus(Member.Status.DRAINING), true, false, false, true, new MemberProfile(Map.of(),
-                                null, true, Map.of("worker", Duration.ofSeconds(1)), null, true, true, Set.of()),
-                        false));
+        this.one
+            .receive(new Message.Hello(
+                    B.withStatus(Member.Status.DRAINING), true, false, false, true, new MemberProfile(Map.of(),
+                            MovePause.NONE, Map.of("worker", Duration.ofSeconds(1)), List.of(), true, Set.of()),
+                    false));
         pass(1);
         assertThat(this.one.take(Effect.StartChild.class).size()
                 + this.one.sent(A, Message.StartPermitRequest.class).size())
@@ -112,7 +113,7 @@ class StartLimitsTest {
         CoordinatorHarness.ownedBy(A, 10, A, B, C).forEach((spec) -> assign(spec, null));
         this.one.nodes(C, A, B);
         this.one.receive(new Message.Hello(C, true, false, false, true,
-                new MemberProfile(Map.of(), null, true, Map.of(), null, true, true, Set.of()), false));
+                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), true, Set.of()), false));
         assertThat(permit(2)).hasSize(1);
         assertThat(this.one.endStopped()).hasSize(1);
     }
@@ -164,7 +165,7 @@ class StartLimitsTest {
         permit(1);
         this.one.nodes(C, A, B);
         this.one.receive(new Message.Hello(C, true, false, false, true,
-                new MemberProfile(Map.of(), null, true, Map.of(), null, true, true, Set.of()), false));
+                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), true, Set.of()), false));
         assertThat(this.one.take(Effect.StopChild.class)).as("before the move has a permit").isEmpty();
         permit(1);
         assertThat(this.one.endStopped()).hasSize(1);

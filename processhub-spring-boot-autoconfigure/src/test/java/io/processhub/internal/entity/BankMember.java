@@ -25,7 +25,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
-/** A member in its own JVM. It uses only API that the previous release also has. */
+/** A member in its own JVM. */
 @EnableAutoConfiguration
 @Import({ BankMember.Wallet.class, BankMember.StateWallet.class, BankMember.Mirror.class })
 final class BankMember {
@@ -38,7 +38,7 @@ final class BankMember {
     /** The count and the sum of a wallet's deposits. */
     record Balance(long deposits, long cents) {
 
-        /** A computed value, which only the previous release stores. */
+        /** A computed value, which is not stored. */
         public boolean isEmpty() {
             return this.deposits == 0;
         }
@@ -170,7 +170,6 @@ final class BankMember {
             case "balance" ->
                 text(hub.entity(WalletApi.class, words[2], CallOptions.defaults().withEntityType(words[1])).balance());
             case "mirror" -> text(hub.entity(MirrorApi.class, words[1]).add(new Balance(0, 0)));
-            case "library" -> ProcessHubTemplate.class.getProtectionDomain().getCodeSource().getLocation().toString();
             case "deactivations" -> deactivations.toString();
             case "active" -> String.valueOf(context.getBean(LocalHub.class).activeEntities());
             case "heap" -> {

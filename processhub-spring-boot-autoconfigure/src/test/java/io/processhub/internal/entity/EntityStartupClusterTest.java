@@ -5,17 +5,12 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 
-import com.hazelcast.config.Config;
-import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
-import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
-import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -67,24 +62,6 @@ class EntityStartupClusterTest {
     void entityWithRunFailsTheStartup() {
         assertThatException().isThrownBy(() -> this.applications.start(WithRun.class))
             .withStackTraceContaining("has an idleTimeout and a run method");
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void unsupportedMemberIsReportedAndPreventsAStart(CapturedOutput output) {
-        this.applications.start(Wallets.class);
-        Config config = HazelcastConfigs.of(HazelcastSettings.DEFAULT.withClusterName(this.applications.cluster.name())
-            .withPorts(this.applications.cluster.port(), 10));
-        config.getMemberAttributeConfig().setAttribute("processhub.protocol", "2");
-        HazelcastInstance old = HazelcastMember.start(config);
-        try {
-            assertThatException().isThrownBy(() -> this.applications.start(Wallets.class))
-                .withStackTraceContaining("older than snapshot 3044e2e6");
-            await().untilAsserted(() -> assertThat(output).contains("Stop them now"));
-        }
-        finally {
-            old.shutdown();
-        }
     }
 
     @Test

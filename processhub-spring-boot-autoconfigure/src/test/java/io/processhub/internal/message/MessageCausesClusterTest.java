@@ -123,15 +123,15 @@ class MessageCausesClusterTest {
         MemberId worker = this.members.get(1).hub().localMember().id();
         await().until(() -> this.hub.members().size() == 2);
         List<LimitMessage.Limit> own = List.copyOf(limits.current().byName().values());
-        limits.introduced(worker, new LimitMessage.Limits(List
-            .of(new LimitMessage.Limit("remote", List.of("remote"), new Allowance(1, 0), new Allowance(0, 0)))));
+        limits.introduced(worker,
+                List.of(new LimitMessage.Limit("remote", List.of("remote"), new Allowance(1, 0), new Allowance(0, 0))));
 
         for (int i = 0; i < 2000; i++) {
-            limits.introduced(new MemberId("former-" + i), new LimitMessage.Limits(List.of()));
+            limits.introduced(new MemberId("former-" + i), List.of());
         }
 
         assertThat(limits.of("remote")).isNotNull();
-        limits.introduced(worker, new LimitMessage.Limits(own));
+        limits.introduced(worker, own);
     }
 
     @Test

@@ -43,7 +43,8 @@ class EffectiveSettingsTest {
         MembershipView directory = this.member.membership();
         directory.nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(eldest.node(), A.node())), Instant.EPOCH);
         directory.introduce(eldest, Instant.EPOCH);
-        directory.profile(eldest.id(), new MemberProfile(settings, null, true, null, null, true, true, Set.of()));
+        directory.profile(eldest.id(),
+                new MemberProfile(settings, MovePause.NONE, Map.of(), List.of(), true, Set.of()));
         this.effectiveSettings.membersChanged();
         return this.member.outbox()
             .take((rows) -> List.of())
@@ -72,17 +73,10 @@ class EffectiveSettingsTest {
     }
 
     @Test
-    void numberOfTheHubAppliesBesideThePreviousRelease() {
+    void childHasItsOwnNumberOfReplicasUnlessItNeverOverlaps() {
         List<ChildSpec> specs = List.of(ChildSpec.of("own", "feed", null).replicas(3),
                 ChildSpec.of("@schedule/job", "job", null),
                 EntityRanges.spec("wallet", EntityRanges.allOf("wallet").getFirst()));
-        meet(B, Map.of());
-        this.member.membership()
-            .profile(B.id(), new MemberProfile(Map.of(), null, true, null, null, false, true, Set.of()));
-        this.effectiveSettings.membersChanged();
-        assertThat(specs).map((spec) -> this.effectiveSettings.copies(spec, 2)).containsExactly(2, 2, 1);
-        this.member.membership().leave(B.id(), Instant.EPOCH);
-        this.effectiveSettings.membersChanged();
         assertThat(specs).map((spec) -> this.effectiveSettings.copies(spec, 2)).containsExactly(3, 1, 1);
     }
 
@@ -98,8 +92,8 @@ class EffectiveSettingsTest {
         meet(B, Map.of());
         this.effectiveSettings.pauseMoves(true);
         assertThat(logged()).singleElement().asString().contains("Moves are paused");
-        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true),
-                true, null, null, true, true, Set.of())))
+        assertThat(this.effectiveSettings.mergePause(
+                new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), Map.of(), List.of(), true, Set.of())))
             .isTrue();
         assertThat(this.effectiveSettings.areMovesPaused()).isTrue();
         assertThat(logged()).isEmpty();
@@ -109,11 +103,11 @@ class EffectiveSettingsTest {
     @Test
     void endedPauseIsNotLogged() {
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), true, null, null, true, true, Set.of())))
+            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), Map.of(), List.of(), true, Set.of())))
             .isTrue();
         assertThat(logged()).isEmpty();
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), true, null, null, true, true, Set.of())))
+            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), Map.of(), List.of(), true, Set.of())))
             .isFalse();
         assertThat(this.effectiveSettings.areMovesPaused()).isFalse();
     }

@@ -1,7 +1,6 @@
 package io.processhub.internal.hazelcast.bridge;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 import com.hazelcast.nio.ObjectDataInput;
@@ -14,11 +13,8 @@ import com.hazelcast.spi.impl.operationservice.Operation;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireSerializable;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
-import org.slf4j.Logger;
 
 /**
  * A Hazelcast operation that delivers a batch of messages, in order, to a hub on another
@@ -26,10 +22,6 @@ import org.slf4j.Logger;
  * delivery has no response; see {@link Receipts}.
  */
 public final class Delivery extends Operation implements WireSerializable {
-
-    private static final Logger log = EscapingLogger.of(Delivery.class);
-
-    private static final LogThrottle REPETITIONS = new LogThrottle(log);
 
     /** The response if the hub does not run, but received the first message earlier. */
     public static final String ONLY_FIRST = "only-first";
@@ -135,9 +127,8 @@ public final class Delivery extends Operation implements WireSerializable {
         boolean repeated = this.content.number() != 0 && !receipts.settle(this.content.number());
         if (hub instanceof Cluster.Listener listener) {
             List<byte[]> messages = this.content.messages();
-            List<Message> received = new ArrayList<>(messages.size());
-            messages.subList(repeated ? 1 : 0, messages.size()).forEach((message) -> read(message, received));
-            received.forEach(listener::received);
+            messages.subList(repeated ? 1 : 0, messages.size())
+                .forEach((message) -> listener.received(Wire.value(Message.class, message)));
             this.response = true;
         }
         else if (repeated) {
@@ -186,19 +177,6 @@ public final class Delivery extends Operation implements WireSerializable {
     @Override
     protected void readInternal(ObjectDataInput in) throws IOException {
         this.content = Wire.read(in, Content.class);
-    }
-
-    /**
-     * Skip a message that this version cannot read. The protocol tolerates lost messages.
-     */
-    private static void read(byte[] message, List<Message> received) {
-        try {
-            received.add(Wire.value(Message.class, message));
-        }
-        catch (RuntimeException ex) {
-            REPETITIONS.warn(LogThrottle.at(String.valueOf(ex.getMessage()), ex),
-                    "Ignoring an unreadable message from a member of another version: {}", ex.getMessage());
-        }
     }
 
     /** An outgoing message. */

@@ -20,6 +20,8 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeExtension;
 import com.hazelcast.internal.cluster.Joiner;
 import com.hazelcast.internal.cluster.impl.DiscoveryJoiner;
+import com.hazelcast.internal.cluster.impl.JoinMessage;
+import com.hazelcast.internal.cluster.impl.JoinRequest;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.internal.namespace.impl.NodeEngineThreadLocalContext;
 import com.hazelcast.internal.networking.Channel;
@@ -30,6 +32,8 @@ import com.hazelcast.internal.server.ServerContext;
 import com.hazelcast.nio.MemberSocketInterceptor;
 import com.hazelcast.spi.properties.ClusterProperty;
 import io.processhub.internal.hazelcast.tls.Handshakes;
+import io.processhub.internal.hazelcast.wire.ProtocolNumber;
+import io.processhub.internal.runtime.HubStartException;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a Hazelcast member with custom member discovery and connections. */
@@ -41,6 +45,8 @@ public final class MemberLauncher {
     /**
      * Start a member and wait until it has joined a cluster or formed its own.
      * @param interceptor called for each socket, or {@code null} for none
+     * @throws HubStartException if it was admitted to a cluster with another protocol
+     * number
      */
     public static HazelcastInstance start(Config config, Callbacks callbacks,
             @Nullable MemberSocketInterceptor interceptor) {
@@ -48,6 +54,13 @@ public final class MemberLauncher {
                 new Context(callbacks, interceptor));
         // This thread would otherwise retain the member after its shutdown.
         NodeEngineThreadLocalContext.destroyNodeEngineReference();
+        try {
+            ProtocolNumber.require(member.getCluster().getMembers(), member.getCluster().getLocalMember());
+        }
+        catch (HubStartException ex) {
+            member.getLifecycleService().terminate();
+            throw ex;
+        }
         callbacks.started(member);
         return member;
     }
@@ -120,6 +133,25 @@ public final class MemberLauncher {
                     super.beforeJoin();
                     MasterChangeListener.addTo(node);
                     MigrationRetry.addTo(node);
+                }
+
+                /** Hazelcast shuts down a member whose request fails this check. */
+                @Override
+                public void validateJoinRequest(JoinMessage message) {
+                    super.validateJoinRequest(message);
+                    if (message instanceof JoinRequest request) {
+                        ProtocolNumber.admit(request.getAttributes(), this.node.getLocalMember());
+                    }
+                }
+
+                /**
+                 * Accept no partitions from a cluster that has admitted this member
+                 * despite its protocol number.
+                 */
+                @Override
+                public boolean isStartCompleted() {
+                    return super.isStartCompleted() && ProtocolNumber
+                        .conflictWith(this.node.getClusterService().getMembers(), this.node.getLocalMember()) == null;
                 }
 
                 @Override

@@ -3,7 +3,6 @@ package io.processhub.internal.hazelcast.delivery;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -21,12 +20,11 @@ import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
 import io.processhub.internal.hazelcast.bridge.LifecycleListeners;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
+import io.processhub.internal.hazelcast.wire.ProtocolNumber;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster.Listener;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Scheduler;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -175,8 +173,14 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
             return;
         }
         Cluster cluster = this.hazelcast.getCluster();
-        String self = id(cluster.getLocalMember());
-        Set<Member> members = cluster.getMembers();
+        Member local = cluster.getLocalMember();
+        String self = id(local);
+        // An instance that the application has created admits members of any protocol.
+        // They fail to start, and leave again.
+        List<Member> members = cluster.getMembers()
+            .stream()
+            .filter((member) -> !ProtocolNumber.differs(member, local))
+            .toList();
         List<String> all = members.stream().map(ClusterWatch::id).toList();
         if (all.contains(self)) {
             this.present.accept(all);
@@ -188,15 +192,13 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
             .toList();
         boolean changed = !self.equals(this.lastSelf) || !nodes.equals(this.lastNodes);
         if (changed && nodes.contains(self)) {
-            if (!this.lastNodes.containsAll(nodes) && !HazelcastCluster.isCallOnly(cluster.getLocalMember())) {
+            if (!this.lastNodes.containsAll(nodes) && !HazelcastCluster.isCallOnly(local)) {
                 this.partitions.nodesJoined();
             }
             this.lastSelf = self;
             this.lastNodes = nodes;
 
             compareVersions(cluster.getMembers());
-            unsupportedMembers(cluster).ifPresent((problem) -> log
-                .error("{} Stop them now: they can repeat calls, miss alarms and run paused children.", problem));
             this.listener.nodesChanged(self, nodes);
         }
     }
@@ -221,6 +223,12 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
      * have changed, but the maps now contain the data of both sides.
      */
     private synchronized void publishNodesAfterMerge() {
+        Cluster cluster = this.hazelcast.getCluster();
+        String conflict = ProtocolNumber.conflictWith(cluster.getMembers(), cluster.getLocalMember());
+        if (conflict != null) {
+            publishShutdown(conflict);
+            return;
+        }
         if (this.merging) {
             // This node has a new ID, so its queues and their receipts no longer apply.
             this.present.accept(List.of());
@@ -235,21 +243,6 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
             this.closed = true;
             this.listener.ended(reason);
         }
-    }
-
-    /** Describe the members that announce an older protocol version, if there are any. */
-    static Optional<String> unsupportedMembers(Cluster cluster) {
-        List<Member> old = cluster.getMembers()
-            .stream()
-            .filter((member) -> isOlder(member.getAttribute(HazelcastCluster.PROTOCOL)))
-            .toList();
-        return old.isEmpty() ? Optional.empty() : Optional.of("The members "
-                + old.stream().map(Member::getAddress).toList()
-                + " run a version of ProcessHub that is older than snapshot 3044e2e6, and cannot share a cluster with this version.");
-    }
-
-    private static boolean isOlder(@Nullable String protocol) {
-        return protocol != null && protocol.matches("[0-9]{1,9}") && Integer.parseInt(protocol) < Message.PROTOCOL;
     }
 
     private static String id(Member member) {

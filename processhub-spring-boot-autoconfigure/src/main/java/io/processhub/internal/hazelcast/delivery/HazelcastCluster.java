@@ -22,6 +22,7 @@ import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.bridge.Receipts;
 import io.processhub.internal.hazelcast.recovery.ClusterRecovery;
+import io.processhub.internal.hazelcast.wire.ProtocolNumber;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.MergePreference;
 import io.processhub.internal.protocol.Message;
@@ -42,9 +43,6 @@ import org.slf4j.Logger;
  * Hazelcast.
  */
 public final class HazelcastCluster implements Cluster {
-
-    /** The member attribute that announces a node's protocol version. */
-    static final String PROTOCOL = "processhub.protocol";
 
     private static final String PEERS = "processhub.peers";
 
@@ -93,14 +91,6 @@ public final class HazelcastCluster implements Cluster {
     }
 
     /**
-     * Make a Hazelcast member announce its ProcessHub protocol version when it joins.
-     * Even a member that runs no hub must do so, because it stores a share of the maps.
-     */
-    public static void announceProtocol(Config config) {
-        config.getMemberAttributeConfig().setAttribute(PROTOCOL, String.valueOf(Message.PROTOCOL));
-    }
-
-    /**
      * Register the supplier of the addresses that this member is trying to reach, for
      * {@link #unreachedPeers}.
      */
@@ -110,15 +100,13 @@ public final class HazelcastCluster implements Cluster {
 
     /**
      * Start listening.
+     * @throws HubStartException if the cluster has another protocol number
      * @throws IllegalStateException if a hub with the same ID already listens on this
      * Hazelcast instance
      */
     @Override
     public void open(Listener listener) {
-        ClusterWatch.unsupportedMembers(this.hazelcast.getCluster()).ifPresent((problem) -> {
-            throw new HubStartException(problem,
-                    "Upgrade all members to snapshot 3044e2e6 first, or stop them all before you start this version.");
-        });
+        ProtocolNumber.require(this.hazelcast.getCluster().getMembers(), this.hazelcast.getCluster().getLocalMember());
         if (this.hazelcast.getUserContext().putIfAbsent(Delivery.address(this.hubId), listener) != null) {
             throw new IllegalStateException("hub-id: '" + this.hubId + "' is in use on Hazelcast instance '"
                     + this.hazelcast.getName() + "'. Give each hub its own ID.");
@@ -278,7 +266,6 @@ public final class HazelcastCluster implements Cluster {
         return opened != null && opened.isMerging();
     }
 
-    /** A map of strings needs no class on its owner, which may have any version. */
     @Override
     public SharedTexts texts() {
         return SharedTexts.of(() -> this.hazelcast.<String, String>getMap("processhub.texts." + this.hubId));

@@ -13,7 +13,7 @@ import com.hazelcast.query.Predicates;
 /**
  * The condition of a query for local entries. Hazelcast sends even such a query to
  * another member if a partition migrates meanwhile. It then arrives as the predicate that
- * matches nothing, which every version can read.
+ * matches nothing.
  */
 final class LocalPredicate<K, V> implements Predicate<K, V>, IdentifiedDataSerializable {
 

@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  * scan the map. Entry events keep the index current. Hazelcast can lose events, so the
  * map is scanned again after a membership change, and occasionally otherwise.
  * <p>
- * A Hazelcast index cannot do this job: its definition would spread to members of earlier
- * versions, whose entries lack the attribute.
+ * A Hazelcast index would cost memory and time on each write.
  */
 final class MapAlarmIndex implements AlarmIndex {
 

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns a number to each type of message, command and error. The number is the first
- * byte of the serialized value. Never reuse a number. Add a new type at the end of its
- * list.
+ * byte of the serialized value.
  */
 final class TypeNumbers {
 
@@ -81,7 +80,6 @@ final class TypeNumbers {
 
     /**
      * Return the format for a sealed interface: the type number, followed by the record.
-     * Reading fails for an unknown number, which a newer version of ProcessHub may send.
      */
     static ValueFormat<Object> of(Class<?> family) {
         return new ValueFormat<>((out, value) -> {
@@ -95,15 +93,10 @@ final class TypeNumbers {
                 return null;
             }
             if (type == null || !family.isAssignableFrom(type)) {
-                throw new HazelcastSerializationException("Cannot read a " + family.getSimpleName() + ": type ID "
-                        + number
-                        + " is unknown to this version of ProcessHub. A member with a newer version probably sent it."
-                        + " Upgrade this member.");
+                throw new HazelcastSerializationException(
+                        "ProcessHub: the data is corrupt: " + family.getSimpleName() + " has no type " + number);
             }
             return RecordFormat.of(type).read(in);
-        }, () -> {
-            throw new HazelcastSerializationException(
-                    "ProcessHub: " + family.getSimpleName() + " is missing from the serialized data");
         });
     }
 

@@ -2,18 +2,14 @@ package io.processhub.internal.hazelcast.wire;
 
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 /**
  * The binary format of one type. {@code null} is a single zero byte, except for numbers
  * and booleans, which are never {@code null}.
- *
- * @param empty supplies the default for a non-nullable field that the sender did not
- * write
  */
-record ValueFormat<T>(BiConsumer<WireOutput, T> writer, Function<WireInput, @Nullable T> reader, Supplier<T> empty) {
+record ValueFormat<T>(BiConsumer<WireOutput, T> writer, Function<WireInput, @Nullable T> reader) {
 
     void write(WireOutput out, @Nullable T value) {
         if (value == null) {
@@ -44,7 +40,7 @@ record ValueFormat<T>(BiConsumer<WireOutput, T> writer, Function<WireInput, @Nul
             else {
                 this.writer.accept(out, value);
             }
-        }, (in) -> in.skips(bytes) ? usual : this.reader.apply(in), this.empty);
+        }, (in) -> in.skips(bytes) ? usual : this.reader.apply(in));
     }
 
     /**
@@ -54,7 +50,7 @@ record ValueFormat<T>(BiConsumer<WireOutput, T> writer, Function<WireInput, @Nul
         return new ValueFormat<>((out, value) -> this.writer.accept(out, there.apply(value)), (in) -> {
             T value = this.reader.apply(in);
             return (value == null) ? null : back.apply(value);
-        }, () -> back.apply(this.empty.get()));
+        });
     }
 
 }

@@ -3,7 +3,6 @@ package io.processhub.internal.hazelcast.wire;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -26,21 +25,21 @@ import org.jspecify.annotations.Nullable;
 /** Finds the format of a type. */
 final class ValueFormats {
 
-    private static final ValueFormat<Long> NUMBER = new ValueFormat<>(WireOutput::number, WireInput::number, () -> 0L);
+    private static final ValueFormat<Long> NUMBER = new ValueFormat<>(WireOutput::number, WireInput::number);
 
     private static final ValueFormat<Integer> INTEGER = NUMBER.as(Integer::longValue, Math::toIntExact);
 
     private static final ValueFormat<Boolean> FLAG = new ValueFormat<>((out, value) -> out.octet(value ? 1 : 0),
-            (in) -> in.octet() != 0, () -> false);
+            (in) -> in.octet() != 0);
 
-    private static final ValueFormat<Double> REAL = new ValueFormat<>(WireOutput::real, WireInput::real, () -> 0.0);
+    private static final ValueFormat<Double> REAL = new ValueFormat<>(WireOutput::real, WireInput::real);
 
-    private static final ValueFormat<String> TEXT = new ValueFormat<>(WireOutput::text, WireInput::text, () -> "");
+    private static final ValueFormat<String> TEXT = new ValueFormat<>(WireOutput::text, WireInput::text);
 
     private static final Map<Class<?>, ValueFormat<?>> KNOWN = Map.ofEntries(Map.entry(long.class, NUMBER),
             Map.entry(Long.class, NUMBER), Map.entry(int.class, INTEGER), Map.entry(boolean.class, FLAG),
             Map.entry(double.class, REAL), Map.entry(String.class, TEXT.as((text) -> text, InternedValues::text)),
-            Map.entry(byte[].class, new ValueFormat<byte[]>(WireOutput::bytes, WireInput::bytes, () -> new byte[0])),
+            Map.entry(byte[].class, new ValueFormat<byte[]>(WireOutput::bytes, WireInput::bytes)),
             Map.entry(ChildKey.class, TEXT.as(ChildKey::value, ChildKey::new)),
             Map.entry(MemberId.class, TEXT.as(MemberId::value, InternedValues::memberId)),
             Map.entry(Json.class, TEXT.as(Json::text, Json::new)),
@@ -97,13 +96,11 @@ final class ValueFormats {
         return new ValueFormat<Object>((out, value) -> out.octet(((Enum<?>) value).ordinal() + 1), (in) -> {
             int number = in.octet();
             if (number > constants.length) {
-                throw new HazelcastSerializationException("Cannot read the enum " + type.getSimpleName() + ": constant "
-                        + number
-                        + " is unknown to this version of ProcessHub. A member with a newer version probably sent it."
-                        + " Upgrade this member.");
+                throw new HazelcastSerializationException(
+                        "ProcessHub: the data is corrupt: " + type.getSimpleName() + " has no constant " + number);
             }
             return (number == 0) ? null : constants[number - 1];
-        }, () -> constants[0]);
+        });
     }
 
     private static ValueFormat<?> collection(Class<?> type, List<ValueFormat<Object>> parts) {
@@ -133,7 +130,7 @@ final class ValueFormats {
                 values[i] = element.read(in);
             }
             return Arrays.asList(values);
-        }, () -> new ArrayList<@Nullable Object>());
+        });
     }
 
     private static ValueFormat<?> map(ValueFormat<Object> key, ValueFormat<Object> value) {
@@ -155,7 +152,7 @@ final class ValueFormats {
                 values.put(Objects.requireNonNull(key.read(in)), value.read(in));
             }
             return values;
-        }, LinkedHashMap::new);
+        });
     }
 
 }

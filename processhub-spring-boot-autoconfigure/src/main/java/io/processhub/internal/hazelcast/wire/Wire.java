@@ -6,18 +6,13 @@ import java.io.IOException;
 import java.util.Arrays;
 
 import com.hazelcast.nio.serialization.HazelcastSerializationException;
+import io.processhub.internal.protocol.Message;
 
 /**
  * Serializes records, and the implementations of sealed interfaces that have a number in
  * {@link TypeNumbers}.
  */
 public final class Wire {
-
-    /**
-     * The version byte that precedes every serialized object. Increase it only if members
-     * of earlier versions must reject the data.
-     */
-    private static final int FORMAT = 2;
 
     private static final int CHUNK_SIZE = 1 << 20;
 
@@ -44,11 +39,7 @@ public final class Wire {
         return out;
     }
 
-    /**
-     * Deserialize a value.
-     * @throws RuntimeException if the data contains a type or constant from a later
-     * version
-     */
+    /** Deserialize the result of {@link #bytes(Class, Object)}. */
     public static <T> T value(Class<T> type, byte[] bytes) {
         Object value = FORMATS.get(type).read(new WireInput(bytes));
         if (value == null) {
@@ -58,19 +49,17 @@ public final class Wire {
         return type.cast(value);
     }
 
-    /** Write a record or an ID to a Hazelcast stream. */
+    /** Write a record or an ID to a Hazelcast stream, after the protocol number. */
     public static void write(DataOutput out, Object value) throws IOException {
-        out.writeByte(FORMAT);
+        out.writeByte(Message.PROTOCOL);
         written(value.getClass(), value).writeTo(out);
     }
 
     /** Read a value that {@link #write} wrote. */
     public static <T> T read(DataInput in, Class<T> type) throws IOException {
-        int format = in.readUnsignedByte();
-        if (format != FORMAT) {
-            throw new HazelcastSerializationException(
-                    "Cannot read data in ProcessHub wire format " + format + ", because this member uses format "
-                            + FORMAT + ". Run compatible versions of ProcessHub on all members.");
+        if (in.readUnsignedByte() != Message.PROTOCOL) {
+            throw new HazelcastSerializationException("Cannot read data of another ProcessHub protocol than "
+                    + Message.PROTOCOL + ". Run the same version of ProcessHub on all members.");
         }
         return value(type, bytes(in, in.readInt()));
     }

@@ -14,28 +14,16 @@ final class WireInput {
 
     private final byte[] bytes;
 
-    private final int end;
-
     private int position;
 
     WireInput(byte[] bytes) {
-        this(bytes, 0, bytes.length);
-    }
-
-    private WireInput(byte[] bytes, int start, int end) {
         this.bytes = bytes;
-        this.position = start;
-        this.end = end;
-    }
-
-    boolean isAtEnd() {
-        return this.position == this.end;
     }
 
     int octet() {
-        if (isAtEnd()) {
+        if (this.position == this.bytes.length) {
             throw new HazelcastSerializationException(
-                    "ProcessHub: unexpected end of data after " + this.end + " bytes");
+                    "ProcessHub: unexpected end of data after " + this.bytes.length + " bytes");
         }
         return this.bytes[this.position++] & 0xFF;
     }
@@ -71,9 +59,9 @@ final class WireInput {
      */
     int size() {
         long size = count() - 1;
-        if (size < -1 || size > this.end - this.position) {
+        if (size < -1 || size > this.bytes.length - this.position) {
             throw new HazelcastSerializationException("ProcessHub: the data is corrupt: a value declares size " + size
-                    + ", but " + (this.end - this.position) + " bytes remain");
+                    + ", but " + (this.bytes.length - this.position) + " bytes remain");
         }
         return (int) size;
     }
@@ -81,20 +69,12 @@ final class WireInput {
     /** Skip the given bytes if they come next, and return whether they did. */
     boolean skips(byte[] known) {
         int after = this.position + known.length;
-        boolean follow = after <= this.end && Arrays.equals(this.bytes, this.position, after, known, 0, known.length);
+        boolean follow = after <= this.bytes.length
+                && Arrays.equals(this.bytes, this.position, after, known, 0, known.length);
         if (follow) {
             this.position = after;
         }
         return follow;
-    }
-
-    /**
-     * Consume the next {@code size} bytes, and return an input that is limited to them.
-     */
-    WireInput next(int size) {
-        int start = this.position;
-        this.position += size;
-        return new WireInput(this.bytes, start, this.position);
     }
 
     @Nullable String text() {

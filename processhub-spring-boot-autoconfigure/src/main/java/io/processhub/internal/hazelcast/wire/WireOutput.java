@@ -64,28 +64,6 @@ final class WireOutput {
         this.size += value.length;
     }
 
-    /**
-     * Start a value whose size is not known yet.
-     * @return the position to pass to {@link #end}
-     */
-    int begin() {
-        octet(0);
-        return this.size;
-    }
-
-    /** Fill in the size prefix, which usually fits in the one reserved byte. */
-    void end(int start) {
-        int length = this.size - start;
-        if (length < 0x7F) {
-            this.bytes[start - 1] = (byte) (length + 1);
-        }
-        else {
-            byte[] content = Arrays.copyOfRange(this.bytes, start, this.size);
-            this.size = start - 1;
-            bytes(content);
-        }
-    }
-
     private void makeRoom(int more) {
         if (this.bytes.length - this.size < more) {
             this.bytes = Arrays.copyOf(this.bytes, Math.max(2 * this.bytes.length, Math.addExact(this.size, more)));

@@ -4,7 +4,7 @@ import com.hazelcast.nio.serialization.HazelcastSerializationException;
 
 /**
  * The classes that Hazelcast serializes for ProcessHub, identified by number instead of
- * by name. Never reuse a number. Add a new constant at the end.
+ * by name.
  */
 public enum WireType {
 
@@ -22,9 +22,7 @@ public enum WireType {
 
     public static WireType of(int id) {
         if (id < 1 || id > TYPES.length) {
-            throw new HazelcastSerializationException("Cannot read an object: class ID " + id
-                    + " is unknown to this version of ProcessHub, which supports 1 to " + TYPES.length
-                    + ". A member with a newer version probably sent it. Upgrade this member.");
+            throw new HazelcastSerializationException("ProcessHub: the data is corrupt: there is no class " + id);
         }
         return TYPES[id - 1];
     }

@@ -103,9 +103,9 @@ public final class MessageLimits {
                         receiver.name(), type, Suggestion.didYouMean(type, known))));
     }
 
-    /** Record a member's limits, which are {@code null} if it is unsupported. */
-    public synchronized void introduced(MemberId member, LimitMessage.@Nullable Limits limits) {
-        if (limits != null && !limits.limits().equals(this.announced.putLast(member, limits.limits()))) {
+    /** Record a member's limits. */
+    public synchronized void introduced(MemberId member, List<LimitMessage.Limit> limits) {
+        if (!limits.equals(this.announced.putLast(member, limits))) {
             this.view = new View(null, this.view.limits());
             this.announced.putLast(this.members.self(), this.own);
             if (this.announced.size() > MAX_ANNOUNCED) {

@@ -9,8 +9,7 @@ import io.processhub.internal.protocol.LimitMessage.Limit;
 
 /**
  * A part of a limit that has a table of permits of its own. The unreserved places are
- * such a part, so that a reservation does not change the tables that earlier versions
- * read.
+ * such a part.
  *
  * @param scope identifies the table within the limit, and is empty for the whole limit
  */

@@ -32,10 +32,6 @@ import org.jspecify.annotations.Nullable;
  * The column {@code seen} holds two facts. It is positive once a voter has confirmed the
  * record. Its absolute value is the record's timeout in milliseconds, except that 0 and 1
  * mean that the {@code outage} property applies instead.
- * <p>
- * Earlier versions of ProcessHub read every value except 1 as unconfirmed, and overwrite
- * the column with 0 or 1. Both are safe, because they only make other members wait
- * longer.
  */
 public final class JdbcArbiter implements Arbiter {
 

@@ -288,7 +288,7 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     /**
-     * An earlier version leaves the lane in the rows that it removes from their inboxes.
+     * Stored rows may still have a lane although they have left their inboxes.
      */
     private static Sql lanePage(SqlSession session, String from, LaneRange range) {
         return new Sql(from

@@ -24,7 +24,6 @@ import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
-import io.processhub.internal.runtime.HubStartException;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.RecordingClusterListener;
 import org.junit.jupiter.api.AutoClose;
@@ -39,7 +38,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 @Tag("cluster")
@@ -47,14 +45,8 @@ import static org.awaitility.Awaitility.await;
 @Tag("extended")
 class HazelcastClusterTest {
 
-    /** The protocol version advertised by members that start from now on. */
-    private int protocol = Message.PROTOCOL;
-
     @AutoClose
-    private final HazelcastMembers members = new HazelcastMembers(2, (config) -> {
-        config.getMemberAttributeConfig().setAttribute(HazelcastCluster.PROTOCOL, String.valueOf(this.protocol));
-        return config;
-    });
+    private final HazelcastMembers members = new HazelcastMembers(2);
 
     @Test
     void listenerImmediatelyReceivesNodesOldestFirst() {
@@ -71,19 +63,6 @@ class HazelcastClusterTest {
         assertThat(listener.nodes()).hasSize(3);
         this.members.get(0).getLifecycleService().terminate();
         await().untilAsserted(() -> assertThat(listener.nodes()).containsExactly(id(this.members.get(1)), id(third)));
-    }
-
-    @Test
-    void onlyAMemberWithAnOlderProtocolPreventsOpening() {
-        this.protocol = Message.PROTOCOL + 1;
-        this.members.start();
-        open(this.members.get(0), "hub");
-        this.protocol = Message.PROTOCOL - 1;
-        HazelcastInstance earlier = this.members.start();
-        assertThatThrownBy(() -> open(this.members.get(0), "second")).isInstanceOf(HubStartException.class);
-        earlier.shutdown();
-        await().until(() -> this.members.get(0).getCluster().getMembers().size() == 3);
-        assertThat(open(this.members.get(0), "second").nodes()).hasSize(3);
     }
 
     @Test

@@ -1,5 +1,10 @@
 package io.processhub.internal.hazelcast.wire;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +21,6 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.support.LongRun;
 import io.processhub.support.Seeds;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,23 +40,11 @@ class WireFormatTest {
     private record Text(String value) {
     }
 
-    /** A record as the current version declares it. */
-    private record CurrentRecord(String name, Text part) {
-    }
-
-    /** The same record as a later version declares it. */
-    private record LaterRecord(String name, MoreText part, int count, boolean flag, String text, @Nullable String note,
-            List<Long> numbers, Map<String, Long> byName, Placement placement, @Nullable Text more) {
-    }
-
-    private record MoreText(String value, long size) {
-    }
-
     @Test
     @Tag("scaled")
     void everyTypeSurvivesRoundTrip() {
         Seeds.run(5, (seed) -> {
-            WireSamples samples = new WireSamples(seed, false);
+            WireSamples samples = new WireSamples(seed);
             for (int i = 0; i < LongRun.size(10, 50); i++) {
                 for (Class<?> kind : WireSamples.kinds()) {
                     Object value = samples.of(kind);
@@ -64,39 +56,42 @@ class WireFormatTest {
     }
 
     @Test
-    void aMemberSkipsFieldsThatItDoesNotKnow() {
-        LaterRecord later = new LaterRecord("a", new MoreText("b", 7), 1, true, "c", "d", List.of(1L), Map.of("e", 2L),
-                Placement.ANYWHERE, new Text("f"));
-        assertThat(Wire.value(CurrentRecord.class, Wire.bytes(LaterRecord.class, later)))
-            .isEqualTo(new CurrentRecord("a", new Text("b")));
+    void recordWithAMissingFieldIsRejected() {
+        assertThatExceptionOfType(HazelcastSerializationException.class)
+            .isThrownBy(() -> Wire.value(Text.class, new byte[] { 1 }))
+            .withMessageContaining("unexpected end of data");
     }
 
     @Test
-    void fieldsThatAnEarlierVersionDoesNotSendAreEmpty() {
-        CurrentRecord earlier = new CurrentRecord("a", new Text("b"));
-        assertThat(Wire.value(LaterRecord.class, Wire.bytes(CurrentRecord.class, earlier))).isEqualTo(new LaterRecord(
-                "a", new MoreText("b", 0), 0, false, "", null, List.of(), Map.of(), Placement.ANYWHERE, null));
+    void dataOfAnotherProtocolIsRejected() throws IOException {
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        Wire.write(new DataOutputStream(written), new Text("a"));
+        byte[] bytes = written.toByteArray();
+        bytes[0]++;
+        assertThatExceptionOfType(HazelcastSerializationException.class)
+            .isThrownBy(() -> Wire.read(new DataInputStream(new ByteArrayInputStream(bytes)), Text.class))
+            .withMessageContaining("another ProcessHub protocol");
     }
 
     @Test
     void unknownKindIsRejectedWithItsNumber() {
         assertThatExceptionOfType(HazelcastSerializationException.class)
             .isThrownBy(() -> Wire.value(RegistryCommand.class, new byte[] { (byte) 199, 1 }))
-            .withMessageContaining("RegistryCommand: type ID 199 is unknown to this version");
+            .withMessageContaining("RegistryCommand has no type 199");
         assertThatExceptionOfType(HazelcastSerializationException.class)
             .isThrownBy(() -> Wire.value(Message.class,
                     Wire.bytes(RegistryCommand.class, RegistryCommand.read(ChildSpec.of("a", "type", null).key()))))
-            .withMessageContaining("Message: type ID");
+            .withMessageContaining("Message has no type");
     }
 
     @Test
     void sizeLargerThanRemainingInputIsRejected() {
-        byte[] list = { 12, -1, -1, -1, -1, -1, -1, -1, -1, 127, 0, 0 };
+        byte[] list = { 1, -1, -1, -1, -1, -1, -1, -1, -1, 127, 0, 0 };
         assertThatExceptionOfType(HazelcastSerializationException.class)
             .isThrownBy(() -> Wire.value(Message.Records.class, list))
             .withMessageContaining("but 2 bytes remain");
         assertThatExceptionOfType(HazelcastSerializationException.class)
-            .isThrownBy(() -> Wire.value(Message.Records.class, new byte[] { 120, 0 }))
+            .isThrownBy(() -> Wire.value(Message.Records.class, new byte[] { 1, 120, 0 }))
             .withMessageContaining("size 119, but 1 bytes remain");
     }
 

@@ -51,12 +51,8 @@ final class WireSamples {
 
     private final Random random;
 
-    /** Whether to generate only non-null, non-empty values. */
-    private final boolean full;
-
-    WireSamples(long seed, boolean full) {
+    WireSamples(long seed) {
         this.random = new Random(seed);
-        this.full = full;
     }
 
     /** Return all types that are sent as top-level values. */
@@ -76,6 +72,11 @@ final class WireSamples {
     /** Deserialize the output of {@link #bytes}. */
     static Object read(Class<?> type, byte[] bytes) {
         return Wire.value(sentAs(type), bytes);
+    }
+
+    /** Return whether the bytes of a type begin with the number of its kind. */
+    static boolean hasNumber(Class<?> type) {
+        return !sentAs(type).equals(type);
     }
 
     @SuppressWarnings("unchecked")
@@ -123,10 +124,10 @@ final class WireSamples {
         return switch (type) {
             case ParameterizedType generic ->
                 collection((Class<?>) generic.getRawType(), generic.getActualTypeArguments());
-            case Class<?> known when known == boolean.class -> this.full || this.random.nextBoolean();
+            case Class<?> known when known == boolean.class -> this.random.nextBoolean();
             case Class<?> known when known == int.class -> 1 + this.random.nextInt(1000);
             case Class<?> known when known == long.class || known == Long.class ->
-                this.full ? this.random.nextLong(1, 1L << 53) : this.random.nextLong() >> this.random.nextInt(64);
+                this.random.nextLong() >> this.random.nextInt(64);
             case Class<?> known when known == double.class -> 0.5 + this.random.nextDouble() / 2;
             case Class<?> known when known == byte[].class -> text().getBytes(StandardCharsets.UTF_8);
             case Class<?> known when known == String.class -> text();
@@ -153,7 +154,7 @@ final class WireSamples {
     }
 
     private Object collection(Class<?> type, Type[] parts) {
-        List<Object> elements = IntStream.range(0, this.full ? 2 : this.random.nextInt(4))
+        List<Object> elements = IntStream.range(0, this.random.nextInt(4))
             .mapToObj((i) -> of(parts[0]))
             .distinct()
             .toList();
@@ -183,14 +184,13 @@ final class WireSamples {
     }
 
     private Object part(RecordComponent component) {
-        boolean absent = component.getAnnotatedType().isAnnotationPresent(Nullable.class) && !this.full
-                && this.random.nextBoolean();
+        boolean absent = component.getAnnotatedType().isAnnotationPresent(Nullable.class) && this.random.nextBoolean();
         return absent ? null : of(component.getGenericType());
     }
 
     /**
-     * Convert a value to a tree of strings, lists and maps, which can be stored and later
-     * compared with a version that has more fields.
+     * Convert a value to a tree of strings, lists and maps, which compares byte arrays by
+     * their content.
      */
     static Object tree(Object value) {
         return switch (value) {
@@ -218,39 +218,6 @@ final class WireSamples {
     private static Object part(Record record, RecordComponent component) {
         component.getAccessor().setAccessible(true);
         return ReflectionUtils.invokeMethod(component.getAccessor(), record);
-    }
-
-    /** Collect all fields in a tree, each qualified by the name of its record. */
-    static void addFields(Object tree, Collection<String> fields) {
-        if (tree instanceof List<?> list) {
-            list.forEach((part) -> addFields(part, fields));
-        }
-        else if (tree instanceof Map<?, ?> map) {
-            map.forEach((name, part) -> {
-                fields.add(map.get("") + "." + name);
-                addFields(part, fields);
-            });
-        }
-    }
-
-    /**
-     * Return whether the value read matches the stored value, ignoring fields added
-     * since.
-     */
-    static boolean matches(Object written, Object read) {
-        if (written instanceof Map<?, ?> before && read instanceof Map<?, ?> after) {
-            return (before.containsKey("") || before.size() == after.size()) && before.entrySet()
-                .stream()
-                .allMatch((part) -> after.containsKey(part.getKey())
-                        && matches(part.getValue(), after.get(part.getKey())));
-        }
-        if (written instanceof List<?> before && read instanceof List<?> after) {
-            return before.size() == after.size()
-                    && IntStream.range(0, before.size()).allMatch((i) -> matches(before.get(i), after.get(i)));
-        }
-        // StateCopy has replaced StoredState in some records, and begins with the same
-        // fields.
-        return written.equals(read) || written.equals("StoredState") && read.equals("StateCopy");
     }
 
 }
