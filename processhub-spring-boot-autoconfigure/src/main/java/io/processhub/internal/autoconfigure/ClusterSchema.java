@@ -99,7 +99,7 @@ record ClusterSchema(DataSource database, DurableTables tables) {
             return;
         }
         try {
-            String script = new ClassPathResource(dialect.script("member"), DurableTables.class)
+            String script = new ClassPathResource("io/processhub/durability/" + dialect.script("member"))
                 .getContentAsString(StandardCharsets.UTF_8);
             new ResourceDatabasePopulator(new ByteArrayResource(
                     script.replace(DurableTables.PREFIX, this.tables.prefix()).getBytes(StandardCharsets.UTF_8)))

@@ -213,9 +213,9 @@ public record DurableTables(String prefix) {
     }
 
     private String script(String name) {
-        try (InputStream script = DurableTables.class.getResourceAsStream(name)) {
+        try (InputStream script = DurableTables.class.getResourceAsStream("/io/processhub/durability/" + name)) {
             if (script == null) {
-                throw new IllegalStateException(name + " was not found in the package of " + DurableTables.class);
+                throw new IllegalStateException(name + " was not found in io/processhub/durability");
             }
             String unqualified = this.prefix.substring(this.prefix.indexOf('.') + 1);
             return PREFIXED_NAME.matcher(new String(script.readAllBytes(), StandardCharsets.UTF_8))

@@ -89,7 +89,7 @@ abstract class EntityMigrationContract {
     /** Run a script as an operator would, including the comments that MySQL executes. */
     private static void runScript(DataSource database, String part) {
         ResourceDatabasePopulator script = new ResourceDatabasePopulator(
-                new ClassPathResource(SchemaCheck.dialectOf(database).script(part), DurableTables.class));
+                new ClassPathResource("io/processhub/durability/" + SchemaCheck.dialectOf(database).script(part)));
         script.setBlockCommentStartDelimiter("/*-");
         script.execute(database);
     }
