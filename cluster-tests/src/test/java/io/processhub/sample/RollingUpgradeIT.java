@@ -42,9 +42,9 @@ class RollingUpgradeIT {
             for (String version : List.of("2", "1")) {
                 platform.useVersion(version);
                 for (int i = 1; i <= members; i++) {
-                    outcomes.add(platform.measure(
-                            (version.equals("1") ? "rollback " : "upgrade ") + i + " of " + members,
-                            () -> assertRuns(platform.replaceOldest(), version)));
+                    outcomes
+                        .add(platform.measure((version.equals("1") ? "rollback " : "upgrade ") + i + " of " + members,
+                                () -> assertRuns(platform.replaceOldest(), version)));
                 }
             }
         }

@@ -7,6 +7,7 @@ import java.util.Objects;
 import io.processhub.ChildSpec;
 import io.processhub.HubMessage;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.actuate.HubHealthAutoConfiguration;
 import io.processhub.actuate.HubHealthIndicator;
 import io.processhub.internal.entity.Purses.Amount;
 import io.processhub.internal.entity.Purses.FirstRelease;
@@ -23,9 +24,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Import;
 
 import static io.processhub.internal.entity.Purses.CLOCK;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -54,7 +57,7 @@ class UndefinedTypesClusterTest {
 
     @Test
     void typeIsReportedOnceUntilItsRowsAreDeleted(CapturedOutput output) {
-        ProcessHubTemplate member = this.cluster.startHub(SecondRelease.class);
+        ProcessHubTemplate member = this.cluster.startHub(WithHealth.class);
         member.entity(MoneyApi.class, "a").add(1);
         insert("default", "wallet");
         insert("other", "foreign");
@@ -141,6 +144,12 @@ class UndefinedTypesClusterTest {
 
     private LocalHub hub(ProcessHubTemplate member) {
         return this.cluster.context(member).getBean(LocalHub.class);
+    }
+
+    @Import(SecondRelease.class)
+    @ImportAutoConfiguration(HubHealthAutoConfiguration.class)
+    static class WithHealth {
+
     }
 
 }
