@@ -13,7 +13,6 @@ import io.processhub.HubProcess;
 import io.processhub.HubScheduled;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.ScheduledRun;
-import io.processhub.State;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.support.CommandServer;
 
@@ -23,11 +22,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.transaction.annotation.Transactional;
 
 /** A member in its own JVM. */
 @EnableAutoConfiguration
-@Import({ BankMember.Wallet.class, BankMember.StateWallet.class, BankMember.Mirror.class })
+@Import(BankMember.Wallet.class)
 final class BankMember {
 
     private static final LongAdder deactivations = new LongAdder();
@@ -38,10 +36,6 @@ final class BankMember {
     /** The count and the sum of a wallet's deposits. */
     record Balance(long deposits, long cents) {
 
-        /** A computed value, which is not stored. */
-        public boolean isEmpty() {
-            return this.deposits == 0;
-        }
     }
 
     interface WalletApi {
@@ -92,50 +86,6 @@ final class BankMember {
 
     }
 
-    /**
-     * A wallet with a {@link State}, which repeats each deposit in a message to its
-     * mirror.
-     */
-    @HubProcess(value = "state-wallet", idleTimeout = "${bank.idle}")
-    record StateWallet(State<Balance> state, ChildContext<Void> child, ProcessHubTemplate hub) implements WalletApi {
-        @Override
-        public Balance deposit(long cents) {
-            Balance next = new Balance(balance().deposits() + 1, balance().cents() + cents);
-            this.state.set(next);
-            this.hub.send(MirrorApi.class, this.child.entityId(), (mirror) -> mirror.add(new Balance(1, cents)));
-            return next;
-        }
-
-        @Override
-        public Balance balance() {
-            return this.state.orElse(new Balance(0, 0));
-        }
-    }
-
-    interface MirrorApi {
-
-        Balance add(Balance more);
-
-    }
-
-    @HubProcess(value = "mirror", idleTimeout = "${bank.idle}")
-    static class Mirror implements MirrorApi {
-
-        private final State<Balance> state;
-
-        Mirror(State<Balance> state) {
-            this.state = state;
-        }
-
-        @Override
-        @Transactional
-        public Balance add(Balance more) {
-            return this.state.update(new Balance(0, 0),
-                    (old) -> new Balance(old.deposits() + more.deposits(), old.cents() + more.cents()));
-        }
-
-    }
-
     /** Records each run outside the hub. Each bean of this class is one schedule. */
     record Ticker(JdbcTemplate jdbc) {
 
@@ -169,7 +119,6 @@ final class BankMember {
                     .deposit(Long.parseLong(words[4])));
             case "balance" ->
                 text(hub.entity(WalletApi.class, words[2], CallOptions.defaults().withEntityType(words[1])).balance());
-            case "mirror" -> text(hub.entity(MirrorApi.class, words[1]).add(new Balance(0, 0)));
             case "deactivations" -> deactivations.toString();
             case "active" -> String.valueOf(context.getBean(LocalHub.class).activeEntities());
             case "heap" -> {

@@ -62,7 +62,6 @@ class UndefinedTypesClusterTest {
         insert("default", "wallet");
         insert("other", "foreign");
         awaitReported(member, "[wallet]");
-        LocalHub hub = hub(member);
         assertThat(TestApplications.health(this.cluster.context(member)).getStatus()).isEqualTo(Status.UP);
         await().untilAsserted(() -> assertThat(output).contains(WARNING + " [wallet]", "Restore each name"));
 

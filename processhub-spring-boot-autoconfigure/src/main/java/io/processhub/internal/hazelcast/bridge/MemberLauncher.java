@@ -135,7 +135,7 @@ public final class MemberLauncher {
                     MigrationRetry.addTo(node);
                 }
 
-                /** Hazelcast shuts down a member whose request fails this check. */
+                // Hazelcast shuts down a member whose request fails this check.
                 @Override
                 public void validateJoinRequest(JoinMessage message) {
                     super.validateJoinRequest(message);
@@ -144,10 +144,8 @@ public final class MemberLauncher {
                     }
                 }
 
-                /**
-                 * Accept no partitions from a cluster that has admitted this member
-                 * despite its protocol number.
-                 */
+                // Accept no partitions from a cluster that has admitted this member
+                // despite its protocol number.
                 @Override
                 public boolean isStartCompleted() {
                     return super.isStartCompleted() && ProtocolNumber

@@ -92,6 +92,22 @@ class ProtocolNumberClusterTest {
         assertThat(open(first).nodes()).containsExactly(first.getCluster().getLocalMember().getUuid().toString());
     }
 
+    @Test
+    @Tag("extended")
+    void onlyTheHubThatMergesIntoTheOtherClusterEnds() {
+        try (HazelcastMembers network = HazelcastMembers.onMockNetwork(2)) {
+            HazelcastInstance one = network.start(config(OWN));
+            HazelcastInstance other = network.start(config(OWN + 1));
+            network.split(one, other);
+            List<RecordingClusterListener> hubs = List.of(open(one), open(other));
+            network.merge(one, other);
+            await().untilAsserted(() -> assertThat(hubs).flatMap((hub) -> hub.ends)
+                .singleElement()
+                .isIn(conflict(OWN, OWN + 1), conflict(OWN + 1, OWN)));
+            assertThat(hubs).allSatisfy((hub) -> assertThat(hub.nodes()).hasSize(1));
+        }
+    }
+
     private static RecordingClusterListener open(HazelcastInstance member) {
         RecordingClusterListener listener = new RecordingClusterListener();
         new HazelcastCluster(member, "hub").open(listener);
