@@ -3,7 +3,6 @@ package io.processhub.internal.store;
 import java.util.List;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.runtime.StoredState;
 import org.junit.jupiter.api.Tag;
@@ -100,11 +99,9 @@ class StateCopyTest {
     }
 
     @Test
-    void stateOfAnEarlierVersionWinsOverOneThatBeganEmpty() {
-        StateCopy old = Wire.value(StateCopy.class, Wire.bytes(StoredState.class, this.real.state()));
+    void stateWithoutLineageWinsOverOneThatBeganEmpty() {
+        StateCopy old = StateCopy.of(this.real.state());
         assertThat(merge(old, write(open(null, 9, 200, 2, false), 1, 2)).bytes()).containsExactly(42);
-        assertThat(Wire.value(StoredState.class, Wire.bytes(StateCopy.class, this.real))).usingRecursiveComparison()
-            .isEqualTo(this.real.state());
     }
 
     @Test
