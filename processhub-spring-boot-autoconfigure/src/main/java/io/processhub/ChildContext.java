@@ -71,8 +71,9 @@ public interface ChildContext<A extends @Nullable Object> {
     int incarnation();
 
     /**
-     * Return the role of this replica. The role may change while the child runs, and only
-     * an active replica should do the work.
+     * Return the role of this replica. Only an active replica should do the work. A
+     * standby can be promoted while it runs, but an active replica keeps its role until
+     * it has ended.
      * @return the current role
      */
     Role role();
@@ -108,7 +109,7 @@ public interface ChildContext<A extends @Nullable Object> {
      * before every action that must not happen twice.
      * <p>
      * This method also returns {@code true} for a standby, so a child with standby
-     * replicas must check {@link #role()} as well.
+     * replicas must first {@linkplain #awaitActiveRole() wait for the active role}.
      * @return {@code true} if the child may continue, {@code false} if it must stop
      */
     boolean isActive();

@@ -9,15 +9,20 @@ package io.processhub;
 public interface RoleAware {
 
     /**
-     * Receive the current role of this replica, before {@code run} begins and after each
-     * change. Notifications are delivered one at a time and in order, on a separate
-     * thread of the child. Meanwhile, {@code run} continues and already sees the new role
-     * and epoch.
+     * Receive the role of this replica, before {@code run} begins and after a promotion.
+     * Notifications are delivered one at a time and in order. After a promotion, they use
+     * a separate thread of the child, while {@code run} continues and already sees the
+     * new role and epoch.
+     * <p>
+     * The only active replica never becomes a standby. Whenever it ends, it receives
+     * {@link Role#PASSIVE} after {@code run} has returned, and before its state is handed
+     * over. If that handover fails, it resumes and receives {@link Role#ACTIVE} again.
      * <p>
      * The thread is interrupted when the child has to stop, and the child does not count
      * as ended until this method has returned. However, {@code run} may return earlier.
-     * Release resources that this method acquires when the bean is destroyed, which
-     * happens after both have returned, rather than at the end of {@code run}.
+     * Unless this method releases its resources itself, release them when the bean is
+     * destroyed, which happens after both have returned, rather than at the end of
+     * {@code run}.
      * @param role the current role
      * @throws Exception if the callback fails; the exception is logged and has no other
      * effect

@@ -1,7 +1,7 @@
 package io.processhub.distribution;
 
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
@@ -11,6 +11,7 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
+import io.processhub.internal.distribution.CachingContext;
 import io.processhub.internal.distribution.ReplicaNumbers;
 
 /**
@@ -24,14 +25,11 @@ import io.processhub.internal.distribution.ReplicaNumbers;
  * member. When a member leaves, only its own children move. The same bound applies to the
  * active replicas of children with standbys, as far as their owners allow.
  * <p>
- * Each member computes the bound from its own copy of the registry. Until all members
- * know about a new child, they may therefore exceed the bound or move children
- * unnecessarily. This is corrected after {@code sync-interval} at the latest. A member
- * also exceeds the bound if labels or the number of replicas leave too few eligible
- * members with capacity.
- * <p>
- * The cost of each assignment grows with the total number of children, so start many
- * children in one call.
+ * Each member assigns all children from its own copy of the registry, and reuses that
+ * assignment for a moment. Until all members know about a new child, they may therefore
+ * exceed the bound or move children unnecessarily. This is corrected after
+ * {@code sync-interval} at the latest. A member also exceeds the bound if labels or the
+ * number of replicas leave too few eligible members with capacity.
  */
 public final class BoundedLoad implements DistributionStrategy {
 
@@ -75,28 +73,23 @@ public final class BoundedLoad implements DistributionStrategy {
      */
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
-        return assign(specs, specs, members, (_) -> copies, (key) -> List.of(), true);
+        Assignment.Holdings none = (_) -> List.of();
+        return new Assignment(this.rings.of(members), members, this.epsilon, specs, (_) -> copies, none).owners(specs,
+                (_) -> copies, none);
     }
 
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
-        Map<ChildKey, ChildSpec> all = LinkedHashMap.newLinkedHashMap(context.children().size() + specs.size());
-        context.children().forEach((spec) -> all.put(spec.key(), spec));
-        specs.forEach((spec) -> all.put(spec.key(), spec));
-        return assign(specs, all.values(), context.members(), ReplicaNumbers.in(context),
-                Assignment.Holdings.in(context), ReplicaNumbers.spreadsRoles(context));
-    }
-
-    private Map<ChildKey, List<Member>> assign(Collection<ChildSpec> specs, Collection<ChildSpec> all,
-            List<Member> members, ToIntFunction<ChildSpec> copies, Assignment.Holdings holdings, boolean spreadsRoles) {
-        long replicas = all.stream().mapToLong((spec) -> Math.min(copies.applyAsInt(spec), members.size())).sum();
-        Assignment assignment = new Assignment(this.rings.of(members),
-                new MemberCapacity(members, replicas, this.epsilon), copies);
-        Map<ChildKey, List<Member>> assigned = assignment.of(all, holdings,
-                new MemberCapacity(members, spreadsRoles ? all.size() : Integer.MAX_VALUE, this.epsilon));
-        Map<ChildKey, List<Member>> owners = LinkedHashMap.newLinkedHashMap(specs.size());
-        specs.forEach((spec) -> owners.put(spec.key(), assigned.getOrDefault(spec.key(), List.of())));
-        return owners;
+        ToIntFunction<ChildSpec> copies = ReplicaNumbers.in(context);
+        Assignment.Holdings holdings = Assignment.Holdings.in(context);
+        Assignment assignment = (Assignment) CachingContext.cachedIn(context, List.of(this, context.members()), () -> {
+            Map<ChildKey, ChildSpec> all = new HashMap<>();
+            context.children().forEach((spec) -> all.put(spec.key(), spec));
+            specs.forEach((spec) -> all.put(spec.key(), spec));
+            return new Assignment(this.rings.of(context.members()), context.members(), this.epsilon, all.values(),
+                    copies, holdings);
+        });
+        return assignment.owners(specs, copies, holdings);
     }
 
 }

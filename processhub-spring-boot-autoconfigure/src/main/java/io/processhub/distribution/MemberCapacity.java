@@ -8,27 +8,46 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 import io.processhub.Member;
+import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks how many more children each member may own. */
 final class MemberCapacity {
 
-    private final Map<Member, Integer> limits = new HashMap<>();
+    private final List<Member> members;
 
-    private final Map<Member, Integer> remaining = new HashMap<>();
+    private final double weights;
+
+    private final double epsilon;
+
+    private final Map<MemberId, Integer> owned = new HashMap<>();
+
+    private long total;
 
     /** Give each member a capacity that is proportional to its weight. */
-    MemberCapacity(List<Member> members, long replicas, double epsilon) {
-        double weights = members.stream().mapToDouble(Member::weight).sum();
-        for (Member member : members) {
-            double share = replicas * member.weight() / weights;
-            this.limits.put(member, (int) Math.max(Math.floor((1 + epsilon) * share), Math.ceil(share)));
-        }
-        this.remaining.putAll(this.limits);
+    MemberCapacity(List<Member> members, double epsilon) {
+        this.members = members;
+        this.weights = members.stream().mapToDouble(Member::weight).sum();
+        this.epsilon = epsilon;
+    }
+
+    /** Change the number of children of which each member has its share. */
+    void addToTotal(int children) {
+        this.total += children;
+    }
+
+    private int limit(Member member) {
+        double share = this.total * member.weight() / this.weights;
+        return (int) Math.max(Math.floor((1 + this.epsilon) * share), Math.ceil(share));
+    }
+
+    private double spareFraction(Member member) {
+        int limit = limit(member);
+        return (double) (limit - this.owned.getOrDefault(member.id(), 0)) / limit;
     }
 
     boolean hasCapacity(Member member) {
-        return this.remaining.getOrDefault(member, 0) > 0;
+        return spareFraction(member) > 0;
     }
 
     /**
@@ -36,19 +55,18 @@ final class MemberCapacity {
      * null} if none has capacity left.
      */
     @Nullable Member leastLoaded(Predicate<Member> some) {
-        return this.remaining.keySet()
-            .stream()
+        return this.members.stream()
             .filter((member) -> hasCapacity(member) && some.test(member))
-            .max(Comparator.comparingDouble(this::part).thenComparing(Member::id))
+            .max(Comparator.comparingDouble(this::spareFraction).thenComparing(Member::id))
             .orElse(null);
     }
 
-    private double part(Member member) {
-        return (double) this.remaining.getOrDefault(member, 0) / this.limits.getOrDefault(member, 1);
+    void take(Member member) {
+        this.owned.merge(member.id(), 1, Integer::sum);
     }
 
-    void take(Member member) {
-        this.remaining.merge(member, -1, Integer::sum);
+    void release(Member member) {
+        this.owned.merge(member.id(), -1, Integer::sum);
     }
 
     /**
@@ -56,8 +74,8 @@ final class MemberCapacity {
      * @return the matching member that receives it, or the given member if it stays
      */
     Member relieve(Member member, Predicate<Member> some) {
-        Member next = (part(member) < 0) ? Objects.requireNonNullElse(leastLoaded(some), member) : member;
-        this.remaining.merge(member, 1, Integer::sum);
+        Member next = (spareFraction(member) < 0) ? Objects.requireNonNullElse(leastLoaded(some), member) : member;
+        release(member);
         take(next);
         return next;
     }

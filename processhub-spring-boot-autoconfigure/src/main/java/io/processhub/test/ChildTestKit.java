@@ -741,7 +741,8 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     /**
-     * Change the child's role and wait until the change has taken effect.
+     * Change the child's role and wait until the change has taken effect. As in a hub, an
+     * active child does not become a standby, but ends as in a {@link #move()}.
      * <p>
      * The child's {@code onRole} method runs on another thread, possibly a moment later,
      * so wait for its effects before asserting them. A child that is in
@@ -750,7 +751,14 @@ public final class ChildTestKit implements AutoCloseable {
      * @throws IllegalStateException if the child has not been started
      */
     public void changeRole(Role role) {
-        await(running().changeRole(role));
+        if (role == running().role()) {
+            return;
+        }
+        if (role == Role.PASSIVE) {
+            move();
+            return;
+        }
+        await(running().promote());
         this.time.recheck();
     }
 

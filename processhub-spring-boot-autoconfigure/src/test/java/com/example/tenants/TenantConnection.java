@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
-import io.processhub.Role;
 import io.processhub.State;
 
 import org.springframework.transaction.support.TransactionOperations;
@@ -48,13 +47,7 @@ class TenantConnection implements ChildProcess<TenantConnection.Args> {
 
     @Override
     public void run(ChildContext<Args> child) throws Exception {
-        while (true) {
-            child.awaitActiveRole();
-            receive(child);
-        }
-    }
-
-    private void receive(ChildContext<Args> child) throws Exception {
+        child.awaitActiveRole();
         BlockingQueue<Long> events = new LinkedBlockingQueue<>(1000);
         CompletableFuture<Exception> failure = new CompletableFuture<>();
         Consumer<Long> enqueue = (event) -> {
@@ -65,7 +58,7 @@ class TenantConnection implements ChildProcess<TenantConnection.Args> {
         Args args = child.args();
         long after = cursor.orElse(new Cursor(0)).lastEvent();
         try (var _ = client.connect(args.url(), args.password(), after, enqueue, failure::complete)) {
-            while (child.isActive() && child.role() == Role.ACTIVE) {
+            while (child.isActive()) {
                 Long event = events.poll(1, TimeUnit.SECONDS);
                 if (event != null) {
                     transactions.executeWithoutResult((_) -> {

@@ -11,8 +11,8 @@ import io.processhub.HubProcess;
 abstract class Dispatcher implements ChildProcess<Void> {
 
     public void run(ChildContext<Void> child) throws Exception {
+        child.awaitActiveRole();
         while (child.isActive()) {
-            child.awaitActiveRole();
             deliver(child.epoch());
             child.sleep(Duration.ofSeconds(1));
         }

@@ -2,6 +2,7 @@ package io.processhub.redundancy;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.RestartPolicy;
 import io.processhub.Role;
 import io.processhub.RoleAware;
+import io.processhub.State;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -64,7 +67,8 @@ class RoleMovesClusterTest {
 
     private static final List<Class<?>> SOURCES = List.of(TestApplications.Plain.class, TestApplications.Database.class,
             Polling.class, Oblivious.class, Notified.class, Counter.class, Returning.class, Joining.class,
-            Sectioned.class, Threaded.class, Ticking.class, Scheduling.class);
+            Sectioned.class, Threaded.class, Ticking.class, Scheduling.class, Holding.class, Periodic.class,
+            Caching.class);
 
     private static List<ProcessHubTemplate> hubs;
 
@@ -84,19 +88,29 @@ class RoleMovesClusterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = { Polling.class, Notified.class, Joining.class })
-    void childThatObservesItsRoleDisconnectsBeforeItsStandbyConnects(Class<?> type) {
+    @ValueSource(classes = { Polling.class, Notified.class, Joining.class, Holding.class, Periodic.class })
+    void activeReplicaEndsAndDisconnectsBeforeItsStandbyConnects(Class<?> type) {
         String id = start(type.getSimpleName(), type);
-
         for (int moves = 1; moves <= 2; moves++) {
             moveRole(id);
-            int expected = 3 + 2 * moves;
-            await().until(() -> events(id).size() >= expected);
+            int runs = 2 + moves;
+            int opened = 1 + moves;
+            await().until(() -> Collections.frequency(events(id), "open") >= opened);
+            assertThat(events(id)).filteredOn((event) -> !event.equals("run")).endsWith("open", "close", "open");
+            await().until(() -> Collections.frequency(events(id), "run") == runs);
         }
-
-        assertThat(events(id)).filteredOn("run"::equals).hasSize(2);
         assertThat(events(id)).filteredOn((event) -> !event.equals("run"))
             .containsExactly("open", "close", "open", "close", "open");
+    }
+
+    @Test
+    void stateThatIsReadOncePerInstanceIsCurrentWhenTheRoleReturns() {
+        String id = start("caching", Caching.class);
+        CounterApi counter = hubs.getFirst().client(CounterApi.class, id);
+        for (int expected = 1; expected <= 3; expected++) {
+            assertThat(counter.next()).isEqualTo(expected);
+            moveRole(id);
+        }
     }
 
     @Test
@@ -145,24 +159,6 @@ class RoleMovesClusterTest {
     }
 
     @Test
-    void drainEndsTheWaitForAChildThatNeverChecksItsRoleAgain() {
-        start(spec("drained", Oblivious.class).shutdown(Duration.ofHours(1)), 3);
-        MemberId active = hubs.getFirst().find("drained").orElseThrow().active().orElseThrow().member();
-        int index = hubs.getFirst().localMember().id().equals(active) ? 0 : 1;
-        ProcessHubTemplate hub = hubs.get(index);
-        CompletableFuture<Void> move = hub.move("drained", hubs.get(1 - index).localMember().id());
-        await().during(Duration.ofMillis(500)).until(() -> !move.isDone());
-
-        TestApplications.get(hub.drain());
-
-        TestApplications.get(hub.stopHub());
-        TestApplications.get(hub.startHub());
-        awaitMembers();
-        await().untilAsserted(() -> assertThat(events("drained")).filteredOn((event) -> !event.equals("run"))
-            .startsWith("open old", "close", "open old"));
-    }
-
-    @Test
     void alarmsAndScheduledMethodsFollowTheRole() {
         String id = start("ticking", Ticking.class);
 
@@ -173,7 +169,7 @@ class RoleMovesClusterTest {
             await().until(() -> events(id).size() >= 10 && events(id).contains("alarm " + active));
             assertThat(events(id)).containsOnly("tick " + active, "alarm " + active);
         }
-        assertThat(hubs.getFirst().find(id).orElseThrow().claims()).allMatch((claim) -> claim.incarnation() == 1);
+        assertThat(hubs.getFirst().find(id).orElseThrow().claims()).allMatch((claim) -> claim.error() == null);
     }
 
     @Test
@@ -193,7 +189,7 @@ class RoleMovesClusterTest {
 
         moving.set(false);
         TestApplications.get(calls);
-        assertThat(events(id)).containsExactly("created", "created");
+        await().untilAsserted(() -> assertThat(events(id)).as("instances").hasSize(6));
     }
 
     @Test
@@ -217,7 +213,7 @@ class RoleMovesClusterTest {
     }
 
     private static String start(String id, Class<?> type) {
-        start(spec(id, type), (type == Counter.class) ? 2 : 3);
+        start(spec(id, type), CounterApi.class.isAssignableFrom(type) && type != Threaded.class ? 2 : 3);
         return id;
     }
 
@@ -307,14 +303,18 @@ class RoleMovesClusterTest {
             while (child.isActive()) {
                 if (child.role() == Role.ACTIVE) {
                     AutoCloseable connection = connect(child, "open");
-                    while (child.role() == Role.ACTIVE) {
-                        Thread.sleep(50);
+                    try {
+                        while (child.role() == Role.ACTIVE) {
+                            Thread.sleep(50);
+                        }
                     }
-                    try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
-                        var _ = executor.submit(() -> {
-                            connection.close();
-                            return null;
-                        });
+                    finally {
+                        try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
+                            var _ = executor.submit(() -> {
+                                connection.close();
+                                return null;
+                            });
+                        }
                     }
                 }
                 Thread.sleep(10);
@@ -410,6 +410,82 @@ class RoleMovesClusterTest {
 
     }
 
+    /** Keeps reading its role, but holds its connection until it is destroyed. */
+    @HubProcess("holding")
+    static class Holding implements ChildProcess<Void>, DisposableBean {
+
+        private @Nullable AutoCloseable connection;
+
+        @Override
+        public void run(ChildContext<Void> child) throws Exception {
+            events(child.key().value()).add("run");
+            while (child.isActive()) {
+                if (child.role() == Role.ACTIVE && this.connection == null) {
+                    this.connection = connect(child, "open");
+                }
+                child.sleep(Duration.ofMillis(10));
+            }
+        }
+
+        @Override
+        public void destroy() throws Exception {
+            if (this.connection != null) {
+                this.connection.close();
+            }
+        }
+
+    }
+
+    /** Never reads its role, because only the active replica's methods are scheduled. */
+    @HubProcess("periodic")
+    static class Periodic implements Unused, ChildLifecycle {
+
+        private final ChildContext<Void> child;
+
+        private @Nullable AutoCloseable connection;
+
+        Periodic(ChildContext<Void> child) {
+            this.child = child;
+            events(child.key().value()).add("run");
+        }
+
+        @Scheduled(fixedDelay = 50)
+        void connectOnce() {
+            if (this.connection == null) {
+                this.connection = connect(this.child, "open");
+            }
+        }
+
+        @Override
+        public void onDeactivate() throws Exception {
+            if (this.connection != null) {
+                this.connection.close();
+            }
+        }
+
+    }
+
+    @HubProcess("caching")
+    static class Caching implements CounterApi {
+
+        private final State<Integer> stored;
+
+        private @Nullable Integer count;
+
+        Caching(State<Integer> stored, ChildContext<Void> child) {
+            this.stored = stored;
+            events(child.key().value()).add("created");
+        }
+
+        @Override
+        public int next() {
+            this.count = ((this.count != null) ? this.count : this.stored.orElse(0)) + 1;
+            this.stored.set(this.count);
+            return this.count;
+        }
+
+    }
+
     @EnableScheduling
     static class Scheduling {
 
@@ -466,6 +542,14 @@ class RoleMovesClusterTest {
                 this.connection.close();
             }
             this.connection = (role == Role.ACTIVE) ? connect(this.child, "open") : null;
+        }
+
+    }
+
+    /** A child without a {@code run} method needs an interface. */
+    public interface Unused {
+
+        default void call() {
         }
 
     }

@@ -126,11 +126,11 @@ class ChildTestKitTest {
             assertThat(this.kit.states()).isEqualTo(counts(3));
             this.kit.changeRole(Role.PASSIVE);
         }
-        assertThat(this.counter.roles).startsWith(Role.PASSIVE, Role.ACTIVE);
+        assertThat(this.counter.roles).containsExactly(Role.PASSIVE, Role.ACTIVE, Role.PASSIVE);
     }
 
     @Test
-    void childThatPollsItsRoleCanBePromotedAndDemoted() {
+    void childThatPollsItsRoleIsPromotedAndEndsWhenItLosesTheRole() {
         List<Role> roles = new CopyOnWriteArrayList<>();
         try (ChildTestKit polling = ChildTestKit.of((child) -> {
             while (child.isActive()) {
@@ -139,12 +139,12 @@ class ChildTestKitTest {
             }
         })) {
             polling.role(Role.PASSIVE).start().timePasses(Duration.ZERO);
-            for (Role role : List.of(Role.ACTIVE, Role.PASSIVE)) {
-                polling.changeRole(role);
-                polling.timePasses(Duration.ofSeconds(1));
-            }
+            polling.changeRole(Role.ACTIVE);
+            polling.timePasses(Duration.ofSeconds(1));
+            polling.changeRole(Role.PASSIVE);
+            assertThat(polling.awaitEnd()).isEqualTo(new ExitReason.Stopped());
         }
-        assertThat(roles).containsExactly(Role.PASSIVE, Role.ACTIVE, Role.PASSIVE);
+        assertThat(roles).containsExactly(Role.PASSIVE, Role.ACTIVE);
     }
 
     @Test

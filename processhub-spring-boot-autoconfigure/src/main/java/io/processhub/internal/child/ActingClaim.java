@@ -38,7 +38,8 @@ import org.slf4j.Logger;
  * <p>
  * State is stored only for a child with a single active replica. A standby has no state,
  * and receives the latest state just before it is promoted. If all replicas are active,
- * none of them has stored state. This class is thread-safe.
+ * none of them has stored state. An active replica never becomes a standby. This class is
+ * thread-safe.
  */
 public final class ActingClaim {
 
@@ -97,12 +98,6 @@ public final class ActingClaim {
     private boolean closed;
 
     private ChildTypes.@Nullable Instance built;
-
-    /**
-     * Whether the bean has had the active role before, in which case it may hold stale
-     * state.
-     */
-    private boolean wasActive;
 
     /**
      * Create an instance for an incarnation whose bean has not been created yet.
@@ -167,17 +162,6 @@ public final class ActingClaim {
         }
     }
 
-    /** Stop saving the bean's state, without waiting for the store. */
-    private void standDown() {
-        ChildState loaded = this.loader.loaded();
-        if (loaded != null) {
-            // A state that was handed over is not stale, even if it needed no write.
-            this.wasActive &= loaded.access() != ChildState.Access.SEALED;
-            loaded.setAccess(ChildState.Access.STANDBY);
-        }
-        this.state = new StateBinding(this.child);
-    }
-
     StateLoader loader() {
         return this.loader;
     }
@@ -190,10 +174,6 @@ public final class ActingClaim {
     /** Return the state that belongs to the claim in effect. */
     StateBinding state() {
         return this.state;
-    }
-
-    synchronized Claim current() {
-        return this.currentClaim;
     }
 
     private synchronized Claim latest() {
@@ -244,24 +224,11 @@ public final class ActingClaim {
                     this.loader = loaderFor(claim);
                     this.loaderEpoch = claim.epoch();
                 }
-                this.wasActive = true;
                 this.state = bind(built, this.loader);
                 if (this.state instanceof HandoverBinding handover) {
                     handover.restore();
                 }
-
-                standDownUnless(claim);
             }
-        }
-    }
-
-    /**
-     * Stop saving the bean's state if the claim changed while the state was loading,
-     * because the replica may have lost the active role.
-     */
-    private synchronized void standDownUnless(Claim claim) {
-        if (this.latest != claim) {
-            standDown();
         }
     }
 
@@ -286,9 +253,6 @@ public final class ActingClaim {
                 .start(() -> promote(claim));
         }
         else {
-            if (claim.role() == Role.PASSIVE) {
-                standDown();
-            }
             applyClaim(claim);
         }
     }
@@ -338,8 +302,7 @@ public final class ActingClaim {
     }
 
     /**
-     * Load the latest state into the bean. Any state that the bean holds from an earlier
-     * claim is stale.
+     * Load the latest state into the bean.
      * @throws InterruptedException if the promotion is canceled
      * @throws ChildStateException if the state cannot be restored
      */
@@ -351,11 +314,9 @@ public final class ActingClaim {
         }
         StateLoader source = loaderFor(claim);
         StateBinding next = bind(instance, source);
-        if (next instanceof HandoverBinding handover && !handover.restore() && this.wasActive) {
-            throw new ChildStateException(this.spec.key(),
-                    "no checkpoint exists, and this instance holds stale state from an earlier epoch", null);
+        if (next instanceof HandoverBinding handover) {
+            handover.restore();
         }
-        this.wasActive = true;
         completePromotion(source, next, claim);
     }
 

@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -491,21 +490,6 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return this.freezing;
     }
 
-    /** Try to continue as a standby, and return whether that has succeeded. Blocks. */
-    boolean demote(BooleanSupplier possible) throws InterruptedException {
-        ChildTypes.Instance instance = this.initialized;
-        return instance != null && new Demotion(this, this.roles, possible).complete(instance);
-    }
-
-    void reopenMailbox(ChildTypes.Instance instance) {
-        ChildMailbox next = newMailbox();
-        next.open(instance.bean(), ChildMethods.of(instance.type()));
-        this.mailbox = next;
-        if (this.executionState.phase() != ExecutionState.Phase.RUNNING) {
-            next.close();
-        }
-    }
-
     /** Stop accepting calls, because the child has been signaled to pause. */
     void frozen(ChildMailbox of) {
         this.lifecycleNotifier.stopping();
@@ -568,6 +552,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             subscription.run();
         }
         this.host.timers().remove(this);
+        this.context.end();
         this.lifecycleNotifier.ended();
         this.host.signal(new CoordinatorInput.ChildExited(key(), startEpoch(), number(), reason, endsRecord()));
     }
@@ -729,14 +714,12 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * @return the exit reason, or {@code null} if the child resumes
      */
     private @Nullable ExitReason returned(@Nullable Throwable thrown) throws InterruptedException {
-        if (!hasActiveRole()) {
-            freezing().abortDemotion();
-        }
         Duration grace = this.executionState.timeLeft(this.context.spec().shutdown());
         this.executionState.returned();
         ExitReason reason = reason(thrown);
         endRun(reason);
         this.mailbox.end(grace);
+        boolean notified = hasActiveRole() && this.host.member().redundancy().hasOneActive() && this.roles.endWork();
         if (endsRecord()) {
             return new ExitReason.Completed();
         }
@@ -746,8 +729,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.lifecycleNotifier.resumed();
         Optional.ofNullable(this.heartbeats).ifPresent(HeartbeatTimer::restart);
         this.mailbox = newMailbox();
-        // Undo a demotion that has not completed.
-        onClaimApplied(this.acting.current());
+        if (notified) {
+            this.roles.resumeWork();
+        }
         return null;
     }
 

@@ -50,14 +50,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     private volatile boolean hasHandover;
 
-    /** Whether the child has read its role outside a call, in which it may act on it. */
-    private volatile boolean hasReadRole;
-
-    /** Whether the role becomes passive when the main thread next reads it. */
-    private volatile boolean demoting;
-
-    /** Whether the main thread has been back in its loop since the latest demotion. */
-    private volatile boolean looped;
+    private volatile boolean ended;
 
     /**
      * The spec from the registry, replaced by the customized spec once the bean exists.
@@ -107,7 +100,6 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     /** Switch to another claim, and return whether the role has changed. */
     synchronized boolean changeClaim(Claim next) {
         Role before = this.claim.role();
-        this.demoting = false;
         this.claim = next;
         notifyAll();
         return next.role() != before;
@@ -140,13 +132,12 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     @Override
     public Role role() {
-        if (!ChildIdentity.isInCall()) {
-            this.hasReadRole = true;
-        }
-        if (markLooped() && this.demoting) {
-            demote(false);
-        }
-        return this.claim.role();
+        return this.ended ? Role.PASSIVE : this.claim.role();
+    }
+
+    /** Stop the threads that outlive the child and only check its role. */
+    void end() {
+        this.ended = true;
     }
 
     @Override
@@ -155,7 +146,6 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
             if (role() == Role.ACTIVE) {
                 return;
             }
-            markLooped();
             awaitPromotion();
         }
         throw new InterruptedException("Child '" + key() + "' has to stop");
@@ -173,38 +163,8 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
         this.onHeartbeat.run();
     }
 
-    /** Return whether the current thread is the main thread. */
-    private boolean markLooped() {
-        boolean main = Thread.currentThread() == this.executionState.thread();
-        if (main) {
-            this.looped = true;
-        }
-        return main;
-    }
-
-    boolean hasLooped() {
-        return this.looped;
-    }
-
-    boolean hasReadRole() {
-        return this.hasReadRole;
-    }
-
-    /** Return the claim without counting that as a check of the role by the child. */
     public Claim claim() {
         return this.claim;
-    }
-
-    /**
-     * Show the passive role.
-     * @param onNextRead whether to wait until the main thread reads the role
-     */
-    void demote(boolean onNextRead) {
-        this.looped = false;
-        this.demoting = onNextRead;
-        if (!onNextRead) {
-            this.claim = this.claim.with(Role.PASSIVE);
-        }
     }
 
     @Override
@@ -215,7 +175,6 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     @Override
     public boolean isActive() {
         this.onUse.run();
-        markLooped();
         return this.executionState.isActive();
     }
 
@@ -308,7 +267,6 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     @Override
     public void sleep(Duration duration) throws InterruptedException {
         this.onUse.run();
-        markLooped();
         this.executionState.sleep(duration);
     }
 

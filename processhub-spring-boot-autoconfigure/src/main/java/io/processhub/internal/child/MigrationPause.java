@@ -11,9 +11,7 @@ import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.HandoverSettings;
-import io.processhub.internal.transaction.StateBinding;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -21,7 +19,6 @@ import org.slf4j.Logger;
  * Pauses an incarnation so that the child can move. The hub checks that the child is
  * ready, waits for its {@code run} method to return, and writes its state. The
  * incarnation then ends. If the handover fails, it can resume with the same bean instead.
- * If only the active role moves, a {@link Demotion} is tried first.
  */
 public final class MigrationPause {
 
@@ -34,8 +31,6 @@ public final class MigrationPause {
     private final ChildHost host;
 
     private volatile Effect.@Nullable FreezeChild request;
-
-    private volatile boolean returning;
 
     MigrationPause(Incarnation incarnation, ExecutionState executionState) {
         this.incarnation = incarnation;
@@ -77,44 +72,6 @@ public final class MigrationPause {
      * Ask the child to return from {@code run}. Does not block or run application code.
      */
     private void pause(Effect.FreezeChild freeze, Runnable frozen) {
-        if (freeze.demotes()) {
-            Threads.virtual("processhub-demote-" + LogText.inLine(freeze.key())).start(() -> demote(freeze, frozen));
-        }
-        else {
-            interrupt(freeze, frozen);
-        }
-    }
-
-    /**
-     * Turn a demotion in progress into a pause. A child that returns from {@code run}
-     * because it has lost the role must hand over its state, and has not completed.
-     */
-    void abortDemotion() {
-        this.returning = true;
-        synchronized (this) {
-            this.returning = false;
-        }
-    }
-
-    private boolean mayDemote() {
-        return this.executionState.phase() == ExecutionState.Phase.RUNNING && !this.returning
-                && !this.incarnation.work().preventsDemotion();
-    }
-
-    private synchronized void demote(Effect.FreezeChild freeze, Runnable frozen) {
-        try {
-            if (this.incarnation.demote(this::mayDemote)) {
-                this.host.signal(new CoordinatorInput.ChildDemoted(freeze.key(), freeze.epoch(), freeze.incarnation()));
-                return;
-            }
-        }
-        catch (InterruptedException | RuntimeException | Error ex) {
-            log.warn("Child {} failed to become a standby; stopping it instead.", freeze.key(), ex);
-        }
-        interrupt(freeze, frozen);
-    }
-
-    private void interrupt(Effect.FreezeChild freeze, Runnable frozen) {
         this.request = freeze;
         // Get the mailbox before pausing the child. If the move fails quickly, the child
         // resumes with a new mailbox, which must not be closed.
@@ -149,25 +106,12 @@ public final class MigrationPause {
         if (freeze == null || !(this.incarnation.state() instanceof HandoverBinding handover)) {
             return false;
         }
-        String problem = handOver(handover);
-        return problem != null && handOverOrResume(freeze, problem);
-    }
-
-    /** Hand over the state of a child that is idle, and return whether it is stored. */
-    boolean saveState() throws InterruptedException {
-        StateBinding binding = this.incarnation.state();
-        ChildState state = binding.state();
-        return (binding instanceof HandoverBinding handover) ? handOver(handover) == null
-                : state == null || !binding.isLocked() && !state.isPending();
-    }
-
-    /** Write the state, and return why that has failed, if it has. */
-    private @Nullable String handOver(HandoverBinding handover) throws InterruptedException {
         HandoverBinding.Result handedOver = handover.handOver();
-        if (handedOver.problem() == null) {
+        String problem = handedOver.problem();
+        if (problem == null) {
             publishOutcome(ProcessHubEvent.HandoverOutcome.DELIVERED, handedOver.bytes(), null);
         }
-        return handedOver.problem();
+        return problem != null && handOverOrResume(freeze, problem);
     }
 
     private boolean handOverOrResume(Effect.FreezeChild freeze, String problem) {

@@ -52,15 +52,6 @@ final class RoleNotifier {
         this.name = name;
     }
 
-    boolean signals(Role role) {
-        return this.roleFilter.test(role);
-    }
-
-    /** Return whether all notifications have been delivered. */
-    synchronized boolean isIdle() {
-        return this.notifyingThread == null;
-    }
-
     /** Queue a notification of a new role. */
     synchronized void add(Role role) {
         if (!this.closed && this.roleFilter.test(role)) {
@@ -110,6 +101,28 @@ final class RoleNotifier {
         catch (Throwable ex) {
             log.warn("Child {} threw an exception in onRole({}); it keeps running.", this.key, role, ex);
         }
+    }
+
+    /**
+     * Deliver the passive role on the current thread to an active child that is ending,
+     * because it may stop its work only in {@code onRole}.
+     * @return whether the child was notified
+     */
+    boolean endWork() {
+        RoleAware aware = this.child;
+        if (aware == null || !this.roleFilter.test(Role.PASSIVE)) {
+            return false;
+        }
+        end();
+        deliver(aware, Role.PASSIVE);
+        return true;
+    }
+
+    /** Revoke {@link #endWork()}, because the child's move has failed. */
+    synchronized void resumeWork() {
+        this.closed = false;
+        this.waiting.clear();
+        add(Role.ACTIVE);
     }
 
     /** Stop delivering notifications, and interrupt a delivery in progress. */

@@ -186,9 +186,8 @@ record ClaimReconciler(LocalMember member, LocalChildren children, MapCalls call
         }
         else if (this.roles.permit(row.key(), claim)) {
             this.restarts.start(row, claim);
-            // Check the child again if it is a standby or its claim is still marked
-            // FAILED. Older ProcessHub versions transfer parked children with that state.
-            if (claim.role() == Role.PASSIVE || claim.state() == Claim.State.FAILED) {
+            // A standby may have to be promoted at once.
+            if (claim.role() == Role.PASSIVE) {
                 this.member.work().soon(row.key());
             }
         }

@@ -333,7 +333,6 @@ public final class HubCoordinator {
             case CoordinatorInput.ChildPrepared prepared -> this.parts.arrivals.prepared(prepared);
             case CoordinatorInput.WorkEnded ended -> this.parts.migration.onWorkEnded(ended);
             case CoordinatorInput.MoveRejected refused -> this.parts.migration.onMoveRejected(refused);
-            case CoordinatorInput.ChildDemoted demoted -> this.parts.migration.onDemoted(demoted);
             case CoordinatorInput.EpochsRequested request -> this.parts.restarts.requestEpochs(request);
             case CoordinatorInput.ClaimSuperseded superseded -> this.parts.restarts.superseded(superseded);
             case CoordinatorInput.ChildFenced fenced -> this.parts.restarts.fenced(fenced);
@@ -356,6 +355,7 @@ public final class HubCoordinator {
             }
             case CoordinatorInput.Resumed _ -> this.handshake.resumed();
             case CoordinatorInput.Lost _ -> lost();
+            case CoordinatorInput.AddressLost address -> this.member.setAddressLost(address.lost());
             case CoordinatorInput.Load load -> this.parts.scoreboard.publish(load.load());
             case CoordinatorInput.Drain drain -> {
                 this.stays = drain.stays();

@@ -103,9 +103,6 @@ final class LocalChild {
      */
     private boolean freezeRejected;
 
-    /** Whether the claim has changed since the child was asked to stop. */
-    private boolean claimChangePending;
-
     /** Whether the child has migrated here and its bean has not been created yet. */
     private boolean arriving;
 
@@ -113,9 +110,6 @@ final class LocalChild {
 
     /** Whether the last incarnation continued a series of failures. */
     private boolean failing;
-
-    /** Whether it has given up the active role, which the registry does not show yet. */
-    private boolean demoted;
 
     /** Whether its promotion waits for a start permit. */
     private boolean promotionQueued;
@@ -259,29 +253,14 @@ final class LocalChild {
                 this.failures = null;
             }
         }
-        if (this.demoted || claim.role() == Role.PASSIVE && !this.phase.hasThread()) {
+        if (claim.role() == Role.PASSIVE && !this.phase.hasThread()) {
             // The role was offered, and the claim remains.
             this.offered = false;
         }
-        this.demoted = false;
         this.promotionQueued = false;
         this.claim = claim;
         this.renewal = 0;
         this.epochsAbove = (claim.epoch() > this.epochsAbove) ? 0 : this.epochsAbove;
-        this.claimChangePending = this.phase == ChildPhase.STOPPING;
-    }
-
-    /** Record that the instance continues as a standby, and has saved its state. */
-    void demote() {
-        this.phase = ChildPhase.RUNNING;
-        this.freezing = false;
-        this.demoted = role() == Role.ACTIVE;
-        this.offered |= this.demoted;
-        this.claim = this.claim.with(Role.PASSIVE);
-    }
-
-    boolean isDemoted() {
-        return this.demoted;
     }
 
     void queuePromotion() {
@@ -313,14 +292,8 @@ final class LocalChild {
         return this.failures;
     }
 
-    /** Return whether the thread must be notified of a changed claim if it resumes. */
-    boolean isClaimChangePending() {
-        return this.claimChangePending;
-    }
-
     /** Return the action that passes the current claim to the child's thread. */
     Effect.ChangeClaim changeClaim() {
-        this.claimChangePending = false;
         return new Effect.ChangeClaim(key(), this.startEpoch, this.incarnation, current());
     }
 
@@ -642,7 +615,6 @@ final class LocalChild {
         this.startEpoch = this.claim.epoch();
         this.incarnation += this.unstarted ? 0 : 1;
         this.unstarted = false;
-        this.claimChangePending = false;
         this.up = false;
         this.overdue = false;
     }

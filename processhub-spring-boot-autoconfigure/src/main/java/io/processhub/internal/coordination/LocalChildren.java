@@ -127,12 +127,10 @@ final class LocalChildren {
     /**
      * Ask a child to stop and hand over its state.
      * @param forced {@code true} if the child must not defer the request
-     * @param demotes whether the child should continue as a standby instead of ending
      */
-    void freeze(LocalChild child, boolean forced, boolean demotes) {
+    void freeze(LocalChild child, boolean forced) {
         child.freezing();
-        this.member.outbox()
-            .add(new Effect.FreezeChild(child.key(), child.startEpoch(), child.incarnation(), forced, demotes));
+        this.member.outbox().add(new Effect.FreezeChild(child.key(), child.startEpoch(), child.incarnation(), forced));
     }
 
     /**

@@ -93,17 +93,14 @@ final class Migration {
      */
     void requestMove(ChildRecord row, Claim held, List<Member> owners) {
         Claim heir = this.roles.standbyToPromote(row, held, owners);
-        // The previous release does not report a promotion, so its arrival is not
-        // awaited.
-        MemberId target = (heir == null) ? Roles.ownerWithoutClaim(row, owners)
-                : this.strategies.movesRoles() ? heir.member() : null;
+        MemberId target = (heir != null) ? heir.member() : Roles.ownerWithoutClaim(row, owners);
         Objects.requireNonNull(this.children.get(row.key())).setCandidate(null);
         enqueue(row, target);
     }
 
     /**
      * Queue a move. A child that has a {@linkplain LocalChild#candidate() candidate} for
-     * its role continues as a standby.
+     * its role always hands over its state.
      */
     void enqueue(ChildRecord row, @Nullable MemberId target) {
         if (isRetiring(row)) {
@@ -333,17 +330,7 @@ final class Migration {
     /** Ask the child to hand over its state. The move continues when it has ended. */
     private void freeze(LocalChild child, MoveQueue.Move move) {
         leaves(move);
-        this.children.freeze(child, this.member.isDraining() || warnIfForced(child), child.candidate() != null);
-    }
-
-    /** Continue the move of a role that a running child has given up. */
-    void onDemoted(CoordinatorInput.ChildDemoted demoted) {
-        LocalChild child = this.children.find(demoted.key(), demoted.epoch(), demoted.incarnation());
-        if (child != null && child.isRunningOrFreezing()) {
-            child.demote();
-            onChildLeft(demoted.key());
-            this.children.reconsider(demoted.key());
-        }
+        this.children.freeze(child, this.member.isDraining() || warnIfForced(child));
     }
 
     /** Resume a child that has deferred its move or cannot hand over its state. */
@@ -353,9 +340,6 @@ final class Migration {
             return;
         }
         this.member.work().soon(refused.key());
-        if (child.isClaimChangePending()) {
-            this.member.outbox().add(child.changeClaim());
-        }
         ChildRecord row = this.view.get(refused.key());
         if (row != null && row.isPaused()) {
             // The child is not moving. PausedChildren decides what happens next.

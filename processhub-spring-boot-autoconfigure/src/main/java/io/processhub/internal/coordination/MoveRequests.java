@@ -156,7 +156,7 @@ final class MoveRequests {
             return "no member holds the child; it is about to start on its owner";
         }
         Claim there = row.claimOf(call.target());
-        if (there != null && (there.role() == Role.ACTIVE || !this.strategies.movesRoles())) {
+        if (there != null && there.role() == Role.ACTIVE) {
             return "the child is already on member " + call.target();
         }
         if (there != null && there.error() != null) {

@@ -64,7 +64,7 @@ record PausedChildren(LocalMember member, LocalChildren children, Roles roles, C
             child.setNextPauseAttempt(this.member.now().plus(RETRY_INTERVAL));
             ChildKey key = child.key();
             this.member.later(RETRY_INTERVAL, () -> this.member.work().soon(key));
-            this.children.freeze(child, true, false);
+            this.children.freeze(child, true);
         }
     }
 

@@ -138,8 +138,7 @@ final class Probation {
 
     /**
      * A child is working if it reports no failure or its last run was healthy, and its
-     * type has worked before. That excludes the first attempts in a new cluster. The
-     * previous release does not report which types have worked.
+     * type has worked before. That excludes the first attempts in a new cluster.
      * @return whether this member knows enough of the hub
      */
     private boolean findCandidates() {
@@ -153,8 +152,7 @@ final class Probation {
             Claim claim = (row.isRemoved() || row.isPaused()) ? null : row.active().orElse(null);
             if (claim != null && claim.state() == Claim.State.RUNNING && FailureMark.isWorking(claim.error())
                     && membership.isPresent(claim.member()) && !ChildTraits.of(row.key()).neverOverlaps()
-                    && membership.self().canRun(row.spec())
-                    && (worked.contains(type) || !membership.profile(claim.member()).movesRoles())) {
+                    && membership.self().canRun(row.spec()) && worked.contains(type)) {
                 this.candidates.computeIfAbsent(type, (_) -> new ArrayList<>()).add(row.key());
             }
         });
@@ -202,14 +200,10 @@ final class Probation {
         return !probes.isEmpty();
     }
 
-    /**
-     * A temporary child would not survive a broken release, and the previous release
-     * cannot pass its role to a standby on this member.
-     */
+    /** A temporary child would not survive a broken release. */
     private boolean mayRequest(ChildRecord row) {
         RestartPolicy policy = Objects.requireNonNullElse(row.spec().restart(), this.defaultPolicy);
-        return !this.settings.areMovesPaused() && policy.mode() != RestartPolicy.Mode.TEMPORARY
-                && (this.settings.movesRoles() || row.claimOf(this.member.self()) == null);
+        return !this.settings.areMovesPaused() && policy.mode() != RestartPolicy.Mode.TEMPORARY;
     }
 
 }

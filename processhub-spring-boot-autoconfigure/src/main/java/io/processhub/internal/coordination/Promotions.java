@@ -27,10 +27,10 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
      */
     boolean needsDecision(ChildRecord row, Claim held, LocalChild child) {
         if (row.claims().size() == 1 && held.role() == Role.ACTIVE) {
-            return child.isDemoted();
+            return false;
         }
         return this.roles.lacksActive(row) || this.roles.hasDepartedHolder(row) || this.roles.hasSurplus(row)
-                || child.isReplaceable() || child.isDemoted() || child.candidate() != null;
+                || child.isReplaceable() || child.candidate() != null;
     }
 
     /**
@@ -91,8 +91,8 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
     }
 
     /**
-     * Promote a standby in place of a local replica that is no longer working. As in a
-     * move, the child keeps its error until it has recovered on the other member.
+     * Promote a standby in place of a local replica that has ended. As in a move, the
+     * child keeps its error until it has recovered on the other member.
      * @param gone the members that lose their claims
      * @return whether the command was issued, which first requires a grant
      */
@@ -114,9 +114,8 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
      */
     boolean follows(LocalChild child, ChildRecord row, Claim claim) {
         if (claim.epoch() == child.epoch()) {
-            // A demoted child becomes active again only under a new epoch.
-            if (claim.role() != (child.isDemoted() ? Role.ACTIVE : child.role())) {
-                follow(child, claim);
+            if (claim.role() != child.role()) {
+                changeRole(child, claim);
             }
             return true;
         }
@@ -131,8 +130,7 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
         boolean promoted = claim.role() == Role.ACTIVE;
         // The child may have crashed its previous member, and the quarantine decides when
         // it starts again. An outdated instance must not work either, and a leaving
-        // member
-        // has no time to wait for a permit.
+        // member has no time to wait for a permit.
         if (Quarantine.markOf(claim) != null || promoted && (child.isOutdatedBy(row, claim)
                 || this.member.isDraining() && this.limits.isLimited(row.spec().type()))) {
             this.children.stop(child);
@@ -141,10 +139,20 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
         if (!row.isRemoved() && !row.isPaused() && this.roles.permit(row.key(), claim)
                 && (!promoted || this.limits.admitsPromotion(child))) {
             follow(child, claim);
-            this.arrivals.up(row.key(), promoted && this.roles.strategies().movesRoles());
+            this.arrivals.up(row.key(), promoted);
             this.children.invalidatePlacement(row.key());
         }
         return true;
+    }
+
+    /** An instance never loses the active role. It ends, and a new one is the standby. */
+    private void changeRole(LocalChild child, Claim claim) {
+        if (claim.role() == Role.ACTIVE || !child.phase().hasThread()) {
+            follow(child, claim);
+        }
+        else if (child.isRunningOrFreezing()) {
+            this.children.abort(child);
+        }
     }
 
     private void follow(LocalChild child, Claim claim) {

@@ -55,7 +55,8 @@ final class Reconciler {
      */
     void round(int limit) {
         this.member.rejoining().tryEnd(this.member.now());
-        boolean undecided = this.member.rejoining().isPending() || this.quorum.status().isSuspended();
+        boolean undecided = this.member.rejoining().isPending() || this.quorum.status().isSuspended()
+                || this.member.isAddressLost();
         if (!undecided && !this.postponed.isEmpty()) {
             this.member.work().soon(this.postponed);
             this.postponed.clear();

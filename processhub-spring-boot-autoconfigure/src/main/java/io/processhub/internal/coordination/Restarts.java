@@ -374,7 +374,7 @@ final class Restarts {
      */
     void endOutdated(LocalChild child) {
         if (child.mayFreeze() && this.roles.handsOver(child)) {
-            this.children.freeze(child, true, false);
+            this.children.freeze(child, true);
         }
         else {
             this.children.stop(child);

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The role leaves a replica that keeps failing, and otherwise follows the first of the
  * child's owners.
  * <p>
- * A working replica gives up its role in a {@link Migration}, so the move has the pace
- * and the protections of any other. It continues as a standby without a restart.
+ * A working replica ends in a {@link Migration}, so the move has the pace and the
+ * protections of any other. Only then is the standby promoted, and a new instance starts
+ * here as its standby.
  */
 record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migration migration,
         MoveRequests moveRequests) {
@@ -49,7 +50,7 @@ record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migrati
         if (heir == null) {
             return false;
         }
-        if (child.isDemoted() || child.phase() == ChildPhase.STOPPED) {
+        if (child.phase() == ChildPhase.STOPPED) {
             if (this.promotions.passRole(row, child.current(), heir, this.roles.departedHolders(row))) {
                 if (replacement != null) {
                     this.roles.shareFailures(row, child);
@@ -58,6 +59,7 @@ record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migrati
                     }
                 }
                 this.moveRequests.unpin(row.key());
+                this.migration.onChildLeft(row.key());
             }
             return true;
         }
@@ -78,7 +80,7 @@ record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migrati
 
     private @Nullable Claim preferredStandby(ChildRecord row, Claim held, LocalChild child, List<Member> owners) {
         MemberId first = owners.getFirst().id();
-        if (held.role() != Role.ACTIVE || first.equals(this.member.self()) || !this.roles.strategies().movesRoles()
+        if (held.role() != Role.ACTIVE || first.equals(this.member.self())
                 || !this.roles.strategies().hasOneActive(row.key())) {
             child.setCandidate(null);
             return null;

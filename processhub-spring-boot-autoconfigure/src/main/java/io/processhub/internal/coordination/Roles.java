@@ -180,7 +180,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
     @Nullable Claim successor(ChildRecord row, List<Member> owners) {
         Claim parked = null;
         for (Claim claim : inOrder(live(row), owners)) {
-            if (this.strategies.movesRoles() && !isAccepting(claim) && ownerWithoutClaim(row, owners) != null) {
+            if (!isAccepting(claim) && ownerWithoutClaim(row, owners) != null) {
                 continue;
             }
             if (claim.state() != Claim.State.FAILED) {
@@ -244,7 +244,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
      * begins with an empty history on the next member that it moves to.
      */
     void shareFailures(ChildRecord row, LocalChild child) {
-        if (has(row.claims(), Role.PASSIVE) && child.role() == Role.ACTIVE && this.strategies.movesRoles()) {
+        if (has(row.claims(), Role.PASSIVE) && child.role() == Role.ACTIVE) {
             Message failures = new Message.ActiveFailures(row.key(), row.startId(), (child.phase() == ChildPhase.PARKED)
                     ? RestartSummary.EMPTY : child.failures().in(Role.ACTIVE).summary(this.member.now()));
             this.member.membership()

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -19,6 +20,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.MigrationStrategy;
 import io.processhub.Role;
+import io.processhub.internal.distribution.CachingContext;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.LocalMember;
@@ -40,6 +42,8 @@ final class StrategyCalls {
 
     private final Scoreboard scoreboard;
 
+    private final StrategyCache cache;
+
     private final EffectiveSettings settings;
 
     private final MigrationStrategy migration;
@@ -57,6 +61,7 @@ final class StrategyCalls {
         this.member = member;
         this.view = view;
         this.scoreboard = scoreboard;
+        this.cache = new StrategyCache(member, view);
         this.settings = settings;
         this.migration = migration;
         this.retryDelay = retryDelay;
@@ -85,11 +90,6 @@ final class StrategyCalls {
     boolean hasOneActive(ChildKey key) {
         return ChildTraits.of(key).neverOverlaps()
                 || this.redundancyGuard.invoke(() -> this.settings.strategies().redundancy().hasOneActive(), true);
-    }
-
-    /** Return whether the versions of all members support moves of the active role. */
-    boolean movesRoles() {
-        return this.settings.movesRoles();
     }
 
     /**
@@ -127,7 +127,7 @@ final class StrategyCalls {
     }
 
     private DistributionContext placements(List<Member> members) {
-        return new Placements(members, copies(), this.view, this.scoreboard);
+        return new Placements(members, copies(), this.view, this.scoreboard, this.cache);
     }
 
     private @Nullable Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
@@ -220,8 +220,13 @@ final class StrategyCalls {
     }
 
     /** The current placement of children, as exposed to the distribution strategy. */
-    private record Placements(List<Member> members, int copies, RegistryView view,
-            Scoreboard scoreboard) implements DistributionContext {
+    private record Placements(List<Member> members, int copies, RegistryView view, Scoreboard scoreboard,
+            StrategyCache cache) implements CachingContext {
+
+        @Override
+        public Object cached(Object key, Supplier<Object> computation) {
+            return this.cache.get(key, computation);
+        }
 
         @Override
         public List<MemberId> holders(ChildKey key) {

@@ -11,18 +11,6 @@ public interface ReplicaNumbers extends DistributionContext {
     /** Return a function that returns the number of replicas of any child. */
     ToIntFunction<ChildSpec> numbers();
 
-    /**
-     * Return whether a strategy may reorder owners to spread the active replicas. Members
-     * of the previous release would otherwise expect another standby to be promoted.
-     */
-    default boolean spreadsRoles() {
-        return true;
-    }
-
-    static boolean spreadsRoles(DistributionContext context) {
-        return !(context instanceof ReplicaNumbers known) || known.spreadsRoles();
-    }
-
     static ToIntFunction<ChildSpec> in(DistributionContext context) {
         return (context instanceof ReplicaNumbers known) ? known.numbers() : (_) -> context.copies();
     }

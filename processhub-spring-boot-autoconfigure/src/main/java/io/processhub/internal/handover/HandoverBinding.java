@@ -50,12 +50,11 @@ public final class HandoverBinding extends AlarmBinding {
         return child().checkpoints().handover().dataWait();
     }
 
-    /** Import the stored state into the bean, and return whether there was one. */
-    public boolean restore() {
+    /** Import the stored state into the bean. */
+    public void restore() {
         byte[] stored = state().read(StateJournal::state);
         byte[] restored = (stored != null) ? this.bean.restore(stored) : null;
         state().change((journal) -> journal.loaded(restored));
-        return restored != null;
     }
 
     /**

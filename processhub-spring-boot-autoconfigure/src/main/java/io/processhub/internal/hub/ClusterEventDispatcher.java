@@ -13,7 +13,7 @@ import io.processhub.internal.runtime.Cluster;
 
 /** Routes the messages and membership changes of the cluster. Never blocks. */
 record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Calling calling, StateMaintenance states,
-        SourceRefreshes refreshes, CallerUpdates callers, Erasures erasures,
+        SourceRefreshes refreshes, CallerUpdates callers, Erasures erasures, AddressWatch address,
         Consumer<String> lost) implements Cluster.Listener {
 
     @Override
@@ -24,6 +24,7 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
 
     @Override
     public void nodesChanged(String self, List<String> nodes) {
+        this.address.check();
         this.states.nodesChanged(nodes);
         this.hosting.delivery().cancellations().workersChanged(self, nodes);
         this.view.post(new CoordinatorInput.NodesChanged(self, nodes));

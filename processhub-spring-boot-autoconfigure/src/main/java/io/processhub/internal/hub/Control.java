@@ -41,6 +41,8 @@ final class Control implements Participation {
 
     private final Erasures erasures;
 
+    private final AddressWatch address;
+
     private final Departure departure;
 
     private final OperatorCommandRouter operatorCommands;
@@ -58,7 +60,8 @@ final class Control implements Participation {
     private int guardedSize = -1;
 
     Control(HubSetup setup, MemberContext member, Coordination coordination, Hosting hosting, Calling calling,
-            PeriodicWork work, SourceRefreshes refreshes, Erasures erasures) {
+            PeriodicWork work, SourceRefreshes refreshes, Erasures erasures, AddressWatch address) {
+        this.address = address;
         this.erasures = erasures;
         this.setup = setup;
         this.member = member;
@@ -84,7 +87,7 @@ final class Control implements Participation {
         this.member.gate().open();
         this.setup.cluster()
             .open(new ClusterEventDispatcher(this.coordination, this, this.hosting, this.calling, this.work.states(),
-                    this.refreshes, this.callers, this.erasures, lost));
+                    this.refreshes, this.callers, this.erasures, this.address, lost));
         if (before != null) {
             // Mark this member's previous ID as departed. No other member reports that,
             // so its children would otherwise wait ten seconds for a takeover.

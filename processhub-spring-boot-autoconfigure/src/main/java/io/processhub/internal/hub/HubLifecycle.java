@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ApplicationContext;
@@ -160,6 +162,16 @@ public final class HubLifecycle
     void takeChildrenIfStarting() {
         if (this.ready.getCount() > 0) {
             takeChildren();
+        }
+    }
+
+    /** Report that only a restart of the application can restore the hub. */
+    void breakLiveness() {
+        ApplicationContext application = this.context;
+        if (application != null && !this.paused) {
+            // Listeners may block, or close the application.
+            Threads.virtual("processhub-liveness")
+                .start(() -> AvailabilityChangeEvent.publish(application, LivenessState.BROKEN));
         }
     }
 

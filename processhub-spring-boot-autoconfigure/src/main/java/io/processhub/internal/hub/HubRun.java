@@ -46,12 +46,17 @@ final class HubRun {
 
     private final Erasures erasures;
 
+    private final AddressWatch address;
+
+    private final Runnable onLost;
+
     /**
      * Create an instance that has not started.
      * @param number how often this hub has been started before
      * @param self this member, with a new boot ID
+     * @param onLost called when only a restart of the application can restore the hub
      */
-    HubRun(long number, HubSetup setup, Member self, SourceRefreshes refreshes) {
+    HubRun(long number, HubSetup setup, Member self, SourceRefreshes refreshes, Runnable onLost) {
         // A response to a request from before the hub's restart must not match a new one.
         long firstNumber = number << REQUEST_NUMBER_BITS;
         // Members compare each other's timestamps in epochs and in records.
@@ -64,16 +69,18 @@ final class HubRun {
         this.hosting = new Hosting(setup, this.member, this.calling);
         this.work = new PeriodicWork(setup, this.member, this.hosting, this.calling);
         this.erasures = new Erasures(this, setup, this.work.entities());
+        this.onLost = onLost;
+        this.address = new AddressWatch(setup, this.member, this::end);
         this.participation = (view instanceof Coordination coordination)
                 ? new Control(setup, this.member, coordination, this.hosting, this.calling, this.work, refreshes,
-                        this.erasures)
+                        this.erasures, this.address)
                 : new CallOnlyMember(setup.cluster(), gate(), (WorkerView) view, this.hosting, this.calling,
                         this.erasures);
     }
 
     /** See {@link Participation#start}. */
     void start(@Nullable MemberId before, boolean waits) throws InterruptedException {
-        this.work.startCalling();
+        this.work.startCalling(this.address);
         try {
             this.participation.start(before, waits, this::end);
         }
@@ -85,13 +92,15 @@ final class HubRun {
 
     /** Handle the permanent loss of the cluster. */
     private void end(String reason) {
-        log.error("Hub {} has lost its cluster and is stopping all its children: {}", this.setup.hubId(), reason);
+        log.error("Hub {} has lost its cluster and is stopping all its children: {}. Restart the application.",
+                this.setup.hubId(), reason);
         gate().end(reason);
         this.setup.listener().accept(new ProcessHubEvent.HubStopping(reason));
         view().post(new CoordinatorInput.Lost(reason));
         // Interrupt the children directly, because the event loop may have a backlog.
         this.hosting.threads().interruptAll();
         failAll();
+        this.onLost.run();
     }
 
     /**

@@ -126,7 +126,8 @@ public final class LocalHub implements Hub {
                         new CallerContext(new GuardedObserver(observer), execution.propagateAuthentication())),
                 execution, this.watches, settings.partitionTolerance().arbiterOutage().isPresent());
         this.runs = (number) -> new HubRun(number, setup,
-                boot(settings, cluster, weight, labels, withSchedules(application, types)), this.refreshes);
+                boot(settings, cluster, weight, labels, withSchedules(application, types)), this.refreshes,
+                () -> Optional.ofNullable(this.lifecycle).ifPresent(HubLifecycle::breakLiveness));
         this.run = this.runs.apply(0);
     }
 

@@ -116,12 +116,13 @@ final class PeriodicWork {
     }
 
     /** Start the jobs that every member has. */
-    synchronized void startCalling() {
+    synchronized void startCalling(AddressWatch address) {
         if (!this.stopped) {
             VirtualThreadSchedulerTuner.INSTANCE.add(this, this.setup.execution().addCarriers());
         }
         watch(Job.every(Job.TICK, "detect pauses", new PauseLog(this.setup.hubId())));
         this.calling.calls().job().start(this.callScheduler, Duration.ZERO);
+        start(address.job());
         start(this.member.background().job());
         start(this.calling.notifications().job());
         if (this.member.view() instanceof WorkerView workers) {

@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -83,8 +82,6 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
 
         private long holdAll = HOLD_ALL;
 
-        private boolean heldSection;
-
     }
 
     /** Return whether a mailbox may begin work now. If not, it is notified later. */
@@ -140,7 +137,6 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
         Thread thread = Thread.currentThread();
         if (!ChildIdentity.isInCall() && !isInSection(thread)) {
             while (mayContinue.getAsBoolean() && holdsSections()) {
-                Optional.ofNullable(this.wait).ifPresent((current) -> current.heldSection = true);
                 wait(100);
             }
             if (!mayContinue.getAsBoolean()) {
@@ -158,15 +154,6 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
         Wait current = this.wait;
         return this.member.isLeaving()
                 || current != null && (current.onEnded == null || holds(current, SECTION, false));
-    }
-
-    /**
-     * Return whether the child has to end instead of becoming a standby. A thread that
-     * waits to begin a section cannot check its role again, and a leaving member needs no
-     * standby.
-     */
-    public synchronized boolean preventsDemotion() {
-        return this.wait != null && this.wait.heldSection || this.member.isLeaving();
     }
 
     public synchronized boolean isInSection(Thread thread) {

@@ -242,9 +242,11 @@ public sealed interface CoordinatorInput {
     record ChildFenced(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
     }
 
-    /** A child instance has stopped working and saved its state, and is now a standby. */
-    record ChildDemoted(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
-
+    /**
+     * This member's address has disappeared from its machine, or has returned. Meanwhile,
+     * the silence of other members says nothing about them.
+     */
+    record AddressLost(boolean lost) implements CoordinatorInput {
     }
 
     /** A child instance has sent its first heartbeat since it became active. */

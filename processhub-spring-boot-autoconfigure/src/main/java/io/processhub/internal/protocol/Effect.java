@@ -156,14 +156,8 @@ public sealed interface Effect {
      * {@link StopChild} for the same instance takes precedence.
      *
      * @param forced whether to proceed even if the child wants to defer the move
-     * @param demotes whether the instance should continue as a standby if it can, which
-     * results in {@link CoordinatorInput.ChildDemoted}
      */
-    record FreezeChild(ChildKey key, long epoch, int incarnation, boolean forced, boolean demotes) implements Effect {
-
-        public FreezeChild(ChildKey key, long epoch, int incarnation, boolean forced) {
-            this(key, epoch, incarnation, forced, false);
-        }
+    record FreezeChild(ChildKey key, long epoch, int incarnation, boolean forced) implements Effect {
     }
 
     /**

@@ -35,8 +35,6 @@ public final class EffectiveSettings {
 
     private volatile MovePause pause = MovePause.NONE;
 
-    private volatile boolean movesRoles = true;
-
     private Set<String> workedTypes = Set.of();
 
     /**
@@ -55,7 +53,7 @@ public final class EffectiveSettings {
     private void introduce() {
         this.member.membership()
             .profile(this.member.self(), new MemberProfile(this.own.values(), this.pause, this.own.startIntervals(),
-                    this.own.messageLimits(), true, this.workedTypes));
+                    this.own.messageLimits(), this.workedTypes));
     }
 
     /** Add child types that have worked on some member to this member's profile. */
@@ -74,7 +72,7 @@ public final class EffectiveSettings {
 
     /** Return the current distribution strategy, which selects {@link #copies} owners. */
     public DistributionStrategy distribution() {
-        return new ReplicaCountDistribution(this.strategies.distribution(), this::copies, this.movesRoles);
+        return new ReplicaCountDistribution(this.strategies.distribution(), this::copies);
     }
 
     /**
@@ -107,11 +105,6 @@ public final class EffectiveSettings {
      */
     public List<String> differences() {
         return this.differences;
-    }
-
-    /** Return whether the versions of all members support moves of the active role. */
-    public boolean movesRoles() {
-        return this.movesRoles;
     }
 
     /** Return whether moves of running children are paused. */
@@ -157,10 +150,6 @@ public final class EffectiveSettings {
             .findFirst()
             .orElseGet(this.member.membership()::self);
         follow(oldest);
-        MembershipView membership = this.member.membership();
-        this.movesRoles = membership.members()
-            .stream()
-            .allMatch((member) -> membership.profile(member.id()).movesRoles());
         Map<String, String> found = new TreeMap<>();
         this.member.membership().members().forEach((member) -> compare(member, found));
         List<String> now = List.copyOf(found.values());

@@ -36,6 +36,8 @@ public final class LocalMember {
 
     private long sequence;
 
+    private boolean addressLost;
+
     /**
      * Create a member that has not seen any other member yet.
      * @param firstSequence a lower bound (exclusive) for the sequence numbers of its
@@ -72,6 +74,15 @@ public final class LocalMember {
     /** Return whether this member is handing over its children in order to leave. */
     public boolean isDraining() {
         return this.membership.self().isLeaving();
+    }
+
+    /** Return whether this member's machine lacks the address that the others know. */
+    public boolean isAddressLost() {
+        return this.addressLost;
+    }
+
+    public void setAddressLost(boolean lost) {
+        this.addressLost = lost;
     }
 
     public boolean isOldest() {

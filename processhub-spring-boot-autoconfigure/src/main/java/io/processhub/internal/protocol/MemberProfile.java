@@ -17,16 +17,13 @@ import java.util.TreeMap;
  * @param startIntervals the time between two starts for each child type that the member
  * limits
  * @param limits its limits of messages
- * @param movesRoles whether its version takes part in moves of the active role, and
- * accepts {@link Message.ActiveFailures}. Such a version also reports the next field.
  * @param workedTypes the child types that it knows to have worked on any member
  */
 public record MemberProfile(Map<String, String> settings, MovePause pause, Map<String, Duration> startIntervals,
-        List<LimitMessage.Limit> limits, boolean movesRoles, Set<String> workedTypes) {
+        List<LimitMessage.Limit> limits, Set<String> workedTypes) {
 
     /** The profile of a member that has not sent one. */
-    public static final MemberProfile NONE = new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), false,
-            Set.of());
+    public static final MemberProfile NONE = new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Set.of());
 
     public MemberProfile {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));

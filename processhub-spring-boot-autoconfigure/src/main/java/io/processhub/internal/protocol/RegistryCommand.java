@@ -132,8 +132,8 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Atomically promotes a standby to the active replica with the next epoch, and
-     * demotes the previously active replica.
+     * Atomically promotes a standby to the active replica with the next epoch, and turns
+     * the previously active claim into that of a standby.
      *
      * @param expectedEpoch the epoch of the record on which the decision was based
      * @param downHolders the members whose claims have become invalid or will be released

@@ -21,10 +21,9 @@ import io.processhub.Member;
  *
  * @param strategy the delegate
  * @param copies returns a child's number, given the hub's
- * @param spreadsRoles whether all members spread the active replicas
  */
-record ReplicaCountDistribution(DistributionStrategy strategy, ToIntBiFunction<ChildSpec, Integer> copies,
-        boolean spreadsRoles) implements DelegatingDistribution {
+record ReplicaCountDistribution(DistributionStrategy strategy,
+        ToIntBiFunction<ChildSpec, Integer> copies) implements DelegatingDistribution {
 
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
@@ -46,8 +45,7 @@ record ReplicaCountDistribution(DistributionStrategy strategy, ToIntBiFunction<C
         Function<ChildSpec, Integer> numberOf = (spec) -> this.copies.applyAsInt(spec, context.copies());
         Map<ChildKey, T> results = LinkedHashMap.newLinkedHashMap(specs.size());
         specs.stream().collect(Collectors.groupingBy(numberOf)).forEach((number, group) -> {
-            var adjusted = new AdjustedContext(context, context.members(), number, numberOf::apply, (_) -> true,
-                    this.spreadsRoles);
+            var adjusted = new AdjustedContext(context, context.members(), number, numberOf::apply, (_) -> true, false);
             Map<ChildKey, T> found = call.apply(group, adjusted);
             // A strategy may also return other children, but with this group's number.
             for (ChildSpec spec : group) {

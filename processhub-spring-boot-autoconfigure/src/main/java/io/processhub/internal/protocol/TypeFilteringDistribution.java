@@ -53,8 +53,7 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
     /** Restrict a context to the given members and the children that they can run. */
     private static DistributionContext restricted(List<Member> members, DistributionContext context) {
         return new AdjustedContext(context, members, context.copies(), ReplicaNumbers.in(context),
-                (spec) -> members.stream().anyMatch((member) -> member.knows(spec.type())),
-                ReplicaNumbers.spreadsRoles(context));
+                (spec) -> members.stream().anyMatch((member) -> member.knows(spec.type())), false);
     }
 
     private static boolean isUnrestricted(List<Group> groups, List<Member> members) {

@@ -15,7 +15,6 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
-import io.processhub.internal.distribution.ReplicaNumbers;
 
 /**
  * Spreads the replicas of each child evenly over the zones. If a strategy selects several
@@ -47,7 +46,7 @@ public record ZoneAwareDistribution(DistributionStrategy strategy) implements De
         Map<ChildKey, List<Member>> owners = this.strategy.owners(specs, context);
         int all = context.members().size();
         DistributionContext ranking = new AdjustedContext(context, context.members(), all, (_) -> all, (_) -> true,
-                ReplicaNumbers.spreadsRoles(context));
+                true);
         return applies(context.members(), context.copies())
                 ? spread(specs, owners, (crowded) -> this.strategy.owners(crowded, ranking)) : owners;
     }

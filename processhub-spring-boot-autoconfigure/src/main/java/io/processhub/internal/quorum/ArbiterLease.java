@@ -100,6 +100,12 @@ final class ArbiterLease {
         return now.isBefore(until) ? Duration.between(now, until) : Duration.ZERO;
     }
 
+    /** Return when this member stops voting under the given record. */
+    Instant end(long number) {
+        Instant normal = (number > this.lastRead && this.endOfLater.isAfter(this.end)) ? this.endOfLater : this.end;
+        return (isShort(number) && this.shortEnd.isBefore(normal)) ? this.shortEnd : normal;
+    }
+
     private boolean isWithinShortTimeout(Instant now) {
         return now.isBefore(this.shortEnd);
     }

@@ -32,7 +32,12 @@ final class ArbiterPoller {
     /** When a read last returned the current voter set. */
     private Instant currentAt = Instant.MIN;
 
-    /** How long that read took. The next one cannot be expected to return sooner. */
+    /** When a read last returned a voter set, of any term, with this member. */
+    private Instant listedAt = Instant.MIN;
+
+    /**
+     * How long such a read last took. The next one cannot be expected to return sooner.
+     */
     private Duration readTime = Duration.ZERO;
 
     private Instant notBefore = Instant.MIN;
@@ -93,8 +98,10 @@ final class ArbiterPoller {
             this.notBefore = this.member.now().plus(this.times.percent(50));
             return;
         }
-        if (isCurrent(arbiterRecord)) {
-            this.currentAt = this.member.now();
+        boolean listed = arbiterRecord.voterSet().hasVoter(this.member.self());
+        this.listedAt = listed ? this.member.now() : this.listedAt;
+        this.currentAt = isCurrent(arbiterRecord) ? this.member.now() : this.currentAt;
+        if (listed || isCurrent(arbiterRecord)) {
             this.readTime = this.member.runningSince(sent);
         }
     }
@@ -106,7 +113,16 @@ final class ArbiterPoller {
 
     /** Return whether the arbiter has recently returned the current voter set. */
     boolean isInSync() {
-        return !this.member.hasRunFor(this.times.duration().plus(this.readTime), this.currentAt);
+        return isRecent(this.currentAt);
+    }
+
+    /** Return whether the arbiter has recently listed this member as a voter. */
+    boolean isListed() {
+        return isRecent(this.listedAt);
+    }
+
+    private boolean isRecent(Instant response) {
+        return !this.member.hasRunFor(this.times.duration().plus(this.readTime), response);
     }
 
 }

@@ -143,6 +143,7 @@ final class ArbiterVoting extends Voting {
         if (later.floor() > floor()) {
             this.onFloorRaised.run();
         }
+        awaitSilentVoters(later);
         follow(later);
         this.table.setVoters(LiveVoterSelector.voters(later).keySet(), member().now());
         this.resigned.removeIf((voter) -> !later.hasVoter(voter) && !voter.equals(member().self()));
@@ -159,6 +160,17 @@ final class ArbiterVoting extends Voting {
         }
         logVoterSet(later);
         return true;
+    }
+
+    /** Give the voters that are evicted for their silence time to stop their children. */
+    private void awaitSilentVoters(VoterSet next) {
+        VoterSet present = voterSet();
+        Instant now = member().now();
+        for (MemberId voter : (present != null) ? present.admitted().values() : List.<MemberId>of()) {
+            if (!next.hasVoter(voter) && this.table.wasSilent(voter, this.times.removalTimeout().dividedBy(2), now)) {
+                this.table.awaitStop(voter, now.plus(this.times.reservationTimeout()).plus(LeaseTimes.STOP_TIME));
+            }
+        }
     }
 
     @Override

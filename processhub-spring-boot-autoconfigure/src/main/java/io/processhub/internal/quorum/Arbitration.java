@@ -79,6 +79,9 @@ final class Arbitration implements VoterSetManager {
     /** When this member sent its last successful request to confirm the record. */
     private @Nullable Instant confirmedAt;
 
+    /** How long the last commit took. A member that replaces this one needs one too. */
+    private Duration commitTime = Duration.ZERO;
+
     /** The number of requests that have failed in a row. */
     private int failures;
 
@@ -143,9 +146,42 @@ final class Arbitration implements VoterSetManager {
         return hasLostVoter() || this.selector.isPreparingRemoval();
     }
 
+    /**
+     * Stay ahead of each way in which others can start the children: an eviction after
+     * closed connections or after a silence, and the replacement of all voters.
+     */
     @Override
-    public boolean isRemoved() {
-        return this.evictions.isRemoved();
+    public Instant stopDeadline() {
+        Instant expiry = this.lease.until();
+        if (this.evictions.isRemoved()) {
+            return Instant.EPOCH;
+        }
+        if (this.evictions.isEvicted()) {
+            return expiry;
+        }
+        Instant deadline = isContested() ? expiry : later(this.lease.confirmedAt().plus(this.times.removalTimeout()),
+                expiry.plus(LeaseTimes.STOP_TIME.dividedBy(2)));
+        if (awaitsSlowCommit()) {
+            deadline = later(deadline, expiry.plus(this.times.removalTimeout().multipliedBy(2).dividedBy(3)));
+        }
+        Instant replacement = this.arbiterLease.end(this.voting.term().ballot())
+            .plus(this.times.percent(200))
+            .plus(this.commitTime);
+        return (this.voting.isEstablished() && replacement.isBefore(deadline)) ? replacement : deadline;
+    }
+
+    /**
+     * Return whether this member will probably evict the missing voters, and only lacks a
+     * lease because its commits are slow. Its reads would show its own eviction.
+     */
+    private boolean awaitsSlowCommit() {
+        VoterSet present = this.voting.voterSet();
+        return present != null && this.poller.isListed()
+                && 2 * this.lease.responsiveVoters().size() >= present.voters().size();
+    }
+
+    private static Instant later(Instant one, Instant other) {
+        return one.isAfter(other) ? one : other;
     }
 
     @Override
@@ -230,7 +266,7 @@ final class Arbitration implements VoterSetManager {
         else if (inside && present != null) {
             actAsVoter(present);
         }
-        else if (!this.member.isDraining()) {
+        else if (!this.member.isDraining() && !this.member.isAddressLost()) {
             actAsNonVoter();
         }
     }
@@ -431,6 +467,7 @@ final class Arbitration implements VoterSetManager {
             this.arbiterLease.read(number, request.sentAt());
         }
         boolean committed = last != null && last.committed();
+        this.commitTime = committed ? this.member.runningSince(request.sentAt()) : this.commitTime;
         if (last != null && committed && !question.touches()) {
             this.poller.written(last);
             this.confirmedAt = request.sentAt();
@@ -529,8 +566,8 @@ final class Arbitration implements VoterSetManager {
             .staying()
             .stream()
             .anyMatch((other) -> !other.id().equals(this.member.self()));
-        if (last == null || present == null || stay || !this.voting.isEstablished()
-                || this.resignations.hasResigned()) {
+        if (last == null || present == null || stay || !this.voting.isEstablished() || this.resignations.hasResigned()
+                || this.member.isAddressLost()) {
             return null;
         }
         if (present.term().isAfter(last.voterSet().term())) {

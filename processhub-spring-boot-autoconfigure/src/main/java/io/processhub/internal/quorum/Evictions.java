@@ -111,6 +111,13 @@ final class Evictions {
             .forEach((voter) -> this.member.outbox().add(new Effect.ForgetNode(voter.node())));
     }
 
+    /**
+     * Return whether this member has been evicted, and no voter has confirmed it since.
+     */
+    boolean isEvicted() {
+        return this.evictedAt != null;
+    }
+
     /** Return whether the voters have removed this member, and it has not rejoined. */
     boolean isRemoved() {
         return this.lease.confirmedAt().isBefore(this.removedAt);

@@ -232,6 +232,18 @@ public final class GrantTable {
         holder.activeUntil = later(holder.activeUntil, later(now.plus(this.reservationTimeout), holder.extendedUntil));
     }
 
+    /** Reserve a silent member's children until it has had time to stop them. */
+    void awaitStop(MemberId member, Instant until) {
+        Holder holder = holder(member);
+        holder.activeUntil = later(holder.activeUntil, until);
+    }
+
+    /** Return whether a member's last renewal was long before the given time. */
+    boolean wasSilent(MemberId member, Duration silence, Instant time) {
+        Instant renewedAt = lastRenewal(member);
+        return !renewedAt.equals(Instant.MIN) && renewedAt.plus(silence).isBefore(time);
+    }
+
     /** Reserve a slow member's children for a longer lease. */
     void extend(MemberId member, Duration lease, Instant now) {
         Holder holder = holder(member);

@@ -20,6 +20,12 @@ public record LeaseTimes(Duration duration, Duration removalTimeout) {
      */
     static final Duration MAX_EXTENSION = Duration.ofSeconds(4);
 
+    /**
+     * How much longer the voters wait for a silent member than for a killed one. It may
+     * still be running, and needs time to stop its children.
+     */
+    static final Duration STOP_TIME = Duration.ofSeconds(1);
+
     /** The maximum lease duration. */
     public static final Duration MAX_DURATION = Duration.ofMinutes(1);
 
@@ -60,11 +66,6 @@ public record LeaseTimes(Duration duration, Duration removalTimeout) {
             .ofNanos(Math.clamp(this.removalTimeout.toNanos() / 8, interval().toNanos(), this.duration.toNanos()));
     }
 
-    /** Return the longest time for which children wait for an expired lease. */
-    Duration maxSuspension() {
-        return this.removalTimeout.plus(percent(300));
-    }
-
     /** Return the interval between two lease renewals. */
     public Duration interval() {
         return percent(25);
@@ -76,8 +77,7 @@ public record LeaseTimes(Duration duration, Duration removalTimeout) {
     }
 
     /**
-     * Return how long a member continues to make decisions once its lease has expired,
-     * and keeps its children if too few voters are connected.
+     * Return how long a member continues to make decisions once its lease has expired.
      */
     Duration grace() {
         return percent(15);

@@ -119,6 +119,9 @@ final class LiveVoterSelector {
      */
     SequencedMap<MemberId, Term> next(VoterSet present, Term next) {
         SequencedMap<MemberId, Term> voters = voters(present);
+        if (this.member.isAddressLost()) {
+            return voters;
+        }
         List<MemberId> answering = voters.keySet()
             .stream()
             .filter((voter) -> !hasLeft(voter) && !isSilent(voter, this.timeout))

@@ -75,6 +75,13 @@ final class Proposer implements VoterSetManager {
     }
 
     @Override
+    public Instant stopDeadline() {
+        VoterSet voterSet = this.voting.voterSet();
+        return (voterSet == null || this.voting.voters().size() < voterSet.quorum()) ? this.lease.until()
+                : this.lease.confirmedAt().plus(this.times.removalTimeout()).minus(LeaseTimes.STOP_TIME.dividedBy(2));
+    }
+
+    @Override
     public void check() {
         detectPause();
         this.planner.trackMembers();

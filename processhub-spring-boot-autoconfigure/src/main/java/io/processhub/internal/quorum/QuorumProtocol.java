@@ -238,6 +238,20 @@ public final class QuorumProtocol {
                 this.lease.renewSoon();
             }
         }
+        else if (!gone) {
+            this.table.holders().stream().filter(this.member.membership()::hasDeparted).forEach(this::awaitIfSilent);
+        }
+    }
+
+    /**
+     * The cluster can remove a silent member before the removal timeout has passed since
+     * its last renewal, because its last heartbeat may be older.
+     */
+    private void awaitIfSilent(MemberId departed) {
+        Duration timeout = this.times.removalTimeout();
+        if (this.table.wasSilent(departed, timeout.dividedBy(2), this.member.membership().departure(departed))) {
+            this.table.awaitStop(departed, this.table.lastRenewal(departed).plus(timeout));
+        }
     }
 
     /**

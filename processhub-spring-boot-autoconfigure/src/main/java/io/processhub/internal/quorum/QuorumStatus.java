@@ -2,6 +2,7 @@ package io.processhub.internal.quorum;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 
 import io.processhub.ChildError;
@@ -60,6 +61,8 @@ public final class QuorumStatus {
     private Instant missingSince = Instant.MAX;
 
     private Instant leavingSince = Instant.MAX;
+
+    private Instant wakesAt = Instant.MIN;
 
     private boolean held;
 
@@ -216,6 +219,7 @@ public final class QuorumStatus {
         boolean before = this.held;
         this.missingSince = (before || this.missingSince == Instant.MAX) ? this.member.now() : this.missingSince;
         this.held = this.lease.isValid() || before && isInGrace();
+        wakeAtDeadline();
         this.everHeld |= this.held;
         this.rejecting = isMissing() && !isAwaited();
         this.rejectingCalls = this.rejecting && !(this.everHeld && this.voting.isArbitrated());
@@ -256,22 +260,31 @@ public final class QuorumStatus {
                 : this.times.resumeGrace();
     }
 
+    /**
+     * Return whether the children may keep waiting for the expired lease. A pause that
+     * spans the deadline is followed by time for a renewal.
+     */
     private boolean isInGrace() {
-        Instant now = this.member.now();
+        Instant deadline = this.voterSets.stopDeadline();
         if (this.voting.isArbitrated()) {
-            // The arbiter tells a paused member whether it has been evicted, so only the
-            // time in which it ran counts. Allow for the eviction of a silent voter.
-            return !this.voterSets.isRemoved()
-                    && !this.member.hasRunFor(this.times.maxSuspension(), this.lease.until());
+            Duration window = this.times.percent(200);
+            return !this.member.hasRunFor(window, deadline.minus(window));
         }
-        return now.isBefore(
-                this.lease.until().plus(areEnoughVotersConnected() ? this.times.removalTimeout() : this.times.grace()))
-                || now.isBefore(this.awakeSince.plus(this.times.resumeGrace()));
+        return this.member.now().isBefore(deadline)
+                || this.member.now().isBefore(this.awakeSince.plus(this.times.resumeGrace()));
     }
 
-    private boolean areEnoughVotersConnected() {
-        VoterSet voterSet = this.voting.voterSet();
-        return voterSet != null && this.voting.voters().size() >= voterSet.quorum();
+    /** The periodic renewals are too far apart to notice the deadline in time. */
+    private void wakeAtDeadline() {
+        Instant now = this.member.now();
+        Instant soon = now.plus(this.times.interval());
+        if (this.held && this.lease.until().isBefore(soon)) {
+            Instant due = Collections.max(List.of(this.lease.until(), this.voterSets.stopDeadline()));
+            if (due.isAfter(now) && due.isBefore(soon) && !due.equals(this.wakesAt)) {
+                this.wakesAt = due;
+                this.member.wakeAfter(Duration.between(now, due));
+            }
+        }
     }
 
     private void updateMergePreference() {

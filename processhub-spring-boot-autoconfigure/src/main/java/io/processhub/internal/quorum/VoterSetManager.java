@@ -1,5 +1,7 @@
 package io.processhub.internal.quorum;
 
+import java.time.Instant;
+
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VotingMessage;
 
@@ -15,10 +17,11 @@ interface VoterSetManager {
     /** Handle a voter set that another member proposes or announces. */
     void receive(VotingMessage.Propose propose);
 
-    /** Return whether this member knows that the voters have removed it. */
-    default boolean isRemoved() {
-        return false;
-    }
+    /**
+     * Return when this member must stop its children unless its lease is renewed, so that
+     * they are interrupted before another member can start them.
+     */
+    Instant stopDeadline();
 
     /**
      * Return whether only the lease shows that this voter has not been replaced in a

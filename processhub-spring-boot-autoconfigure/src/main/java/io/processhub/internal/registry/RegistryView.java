@@ -49,6 +49,8 @@ public final class RegistryView implements Hub.Registry {
 
     private volatile int live;
 
+    private long changes;
+
     private volatile boolean seenEntities;
 
     /**
@@ -107,6 +109,11 @@ public final class RegistryView implements Hub.Registry {
                 row.version(), row.claims(), row.startId(), row.removedAt(), row.revision());
     }
 
+    /** Return how often a record has changed. Only the event loop may call this. */
+    public long changes() {
+        return this.changes;
+    }
+
     /** Return whether this view has ever had the record of a range or an entity. */
     public boolean hasSeenEntities() {
         return this.seenEntities;
@@ -162,6 +169,7 @@ public final class RegistryView implements Hub.Registry {
     private void account(ChildKey key, @Nullable ChildRecord old, @Nullable ChildRecord row) {
         ChildRecord before = (old == null || old.isRemoved()) ? null : old;
         ChildRecord after = (row == null || row.isRemoved()) ? null : row;
+        this.changes++;
         this.digest[bucket(key)] += fingerprint(row) - fingerprint(old);
         this.live += ((after == null) ? 0 : 1) - ((before == null) ? 0 : 1);
         this.seenEntities |= after != null && (EntityRanges.isRange(key) || EntityKeys.isEntity(key));

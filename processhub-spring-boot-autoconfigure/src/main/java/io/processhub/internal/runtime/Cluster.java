@@ -1,5 +1,6 @@
 package io.processhub.internal.runtime;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,6 +26,11 @@ public interface Cluster {
 
     /** Return the address on which this node listens, as {@code host:port}. */
     String address();
+
+    /** Return the IP address of {@link #address()}. */
+    default InetAddress inetAddress() {
+        return InetAddress.getLoopbackAddress();
+    }
 
     /**
      * Return the time that all nodes share. It comes from the oldest node, and does not

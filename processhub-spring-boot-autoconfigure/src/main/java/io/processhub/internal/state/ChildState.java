@@ -89,13 +89,7 @@ public final class ChildState {
         SEALED,
 
         /** The instance has ended, or its state has been deleted or replaced. */
-        CLOSED,
-
-        /**
-         * The instance is no longer the active replica. It keeps running even if a
-         * pending write is rejected.
-         */
-        STANDBY
+        CLOSED
 
     }
 
@@ -384,12 +378,10 @@ public final class ChildState {
     }
 
     private void onSuperseded(long by) {
-        if (this.access != Access.STANDBY) {
-            this.superseded = true;
-            this.owner.fence();
-            this.checkpoints.fenced(this.claim, by);
-            this.restart.accept(by);
-        }
+        this.superseded = true;
+        this.owner.fence();
+        this.checkpoints.fenced(this.claim, by);
+        this.restart.accept(by);
     }
 
     /** Return whether this instance has a state that it has loaded or written. */
@@ -434,9 +426,6 @@ public final class ChildState {
      * @param inTransaction whether a thread of the child has a transaction open
      */
     public void end(BooleanSupplier inTransaction) {
-        if (this.access == Access.STANDBY) {
-            return;
-        }
         flush();
         if (!this.writer.flush(this.checkpoints.handover().dataWait()) && !isPending()) {
             log.warn(

@@ -481,19 +481,15 @@ public final class StandaloneChildRunner {
     }
 
     /**
-     * Change the child's role. A promotion increments the epoch.
-     * @return a future that completes when the child has the role or has ended
+     * Promote a standby, which increments the epoch.
+     * @return a future that completes when the child is active or has ended
      */
-    public synchronized CompletableFuture<?> changeRole(Role role) {
-        if (role == this.claim.role()) {
-            return CompletableFuture.completedFuture(null);
-        }
+    public synchronized CompletableFuture<?> promote() {
         Run latest = run();
-        this.claim = new Claim(MEMBER, this.claim.epoch() + ((role == Role.ACTIVE) ? 1 : 0), role, Claim.State.RUNNING,
-                1, null);
+        this.claim = new Claim(MEMBER, this.claim.epoch() + 1, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         latest.incarnation.claim().changeClaim(this.claim);
         return CompletableFuture.runAsync(() -> {
-            while (role() != role && !latest.exited.isDone()) {
+            while (role() != Role.ACTIVE && !latest.exited.isDone()) {
                 LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
             }
         }, Threads.virtual("processhub-test-role")::start);

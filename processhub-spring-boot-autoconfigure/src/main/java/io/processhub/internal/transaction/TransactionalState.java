@@ -162,9 +162,8 @@ public final class TransactionalState extends StateBinding implements State<Obje
     }
 
     private <T extends @Nullable Object> T use(Function<WorkingCopy, T> action) {
-        if (isAbandoned() || this.stored.access() == ChildState.Access.STANDBY) {
-            throw new ChildStateException(key(),
-                    "is unavailable, because this instance is being replaced or is no longer the active replica", null);
+        if (isAbandoned()) {
+            throw new ChildStateException(key(), "is unavailable, because this instance is being replaced", null);
         }
         return UnitOfWork.within(this, (unit) -> action.apply(unit.copy()));
     }

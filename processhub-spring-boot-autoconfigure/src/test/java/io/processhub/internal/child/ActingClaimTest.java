@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Tests the promotion and demotion of a replica with controlled timing. */
+/** Tests the promotion of a replica with controlled timing. */
 @Tag("replicas")
 @Tag("state")
 class ActingClaimTest {
@@ -212,64 +212,20 @@ class ActingClaimTest {
 
     @Test
     void standbyCheckpointIsIgnoredAndPromotionLoadsNewestState() {
-        ChildContext<?> child = start(Role.ACTIVE);
+        ChildContext<?> child = start(Role.PASSIVE);
         Tally tally = this.beans.getFirst();
+        saveOnOtherMember(2, 40);
+        tally.count();
+        tally.checkpoint();
+        assertThat(this.checkpoints.counts().taken()).isZero();
+        follow(3, Role.ACTIVE);
+        awaitRole(child, 3, Role.ACTIVE);
+        assertThat(tally.value()).isEqualTo(40);
         tally.count();
         tally.checkpoint();
         await().until(() -> this.checkpoints.counts().written() == 1);
-        follow(1, Role.PASSIVE);
-        saveOnOtherMember(2, 40);
-        tally.count();
-        tally.checkpoint();
-        assertThat(this.checkpoints.counts().taken()).isEqualTo(1);
-        follow(3, Role.ACTIVE);
-        awaitRole(child, 3, Role.ACTIVE);
-        assertThat(tally.value()).isEqualTo(40);
-        tally.count();
-        tally.checkpoint();
-        await().until(() -> this.checkpoints.counts().written() == 2);
         assertThat(child.isActive()).isTrue();
         assertThat(this.beans).hasSize(1);
-    }
-
-    @Test
-    void rejectedLateCheckpointDoesNotFenceStandby() {
-        ChildContext<?> child = start(Role.ACTIVE);
-        Tally tally = this.beans.getFirst();
-        this.store.hold();
-        tally.count();
-        tally.checkpoint();
-        await().until(() -> this.store.saves() == 1);
-        follow(1, Role.PASSIVE);
-        saveOnOtherMember(2, 40);
-        this.store.release();
-        await().until(() -> this.checkpoints.counts().refused() == 1);
-        follow(3, Role.ACTIVE);
-        awaitRole(child, 3, Role.ACTIVE);
-        assertThat(tally.value()).isEqualTo(40);
-        assertThat(child.isActive()).isTrue();
-        assertThat(this.signals).noneMatch(CoordinatorInput.ClaimSuperseded.class::isInstance);
-    }
-
-    @Test
-    void replicaWithStaleStateIsRestartedInsteadOfPromoted() {
-        start(Role.ACTIVE);
-        this.beans.getFirst().count();
-        follow(1, Role.PASSIVE);
-        follow(3, Role.ACTIVE);
-        awaitEnd();
-    }
-
-    @Test
-    void demotionWhileStateIsLoadingTakesEffect() {
-        this.store.hold();
-        this.supervisor.start(new Effect.StartChild(SPEC, claim(1, Role.ACTIVE), START_ID));
-        await().until(() -> this.store.opens() == 1);
-        follow(1, Role.PASSIVE);
-        this.store.release();
-        assertThat(running().role()).isEqualTo(Role.PASSIVE);
-        this.beans.getFirst().checkpoint();
-        assertThat(this.checkpoints.counts().taken()).isZero();
     }
 
     @Test
@@ -279,7 +235,6 @@ class ActingClaimTest {
         this.store.fail(true);
         follow(2, Role.ACTIVE);
         await().until(() -> this.store.opens() > 0);
-        follow(2, Role.PASSIVE);
         follow(3, Role.ACTIVE);
         this.store.fail(false);
         awaitRole(child, 3, Role.ACTIVE);
@@ -293,7 +248,6 @@ class ActingClaimTest {
         this.store.fail(true);
         follow(2, Role.ACTIVE);
         await().until(() -> this.store.opens() > 0);
-        follow(2, Role.PASSIVE);
         follow(3, Role.ACTIVE);
         this.supervisor.stop(new Effect.StopChild(SPEC.key(), 1, 1, false));
         awaitEnd();

@@ -70,7 +70,7 @@ class MovedReplicaTest {
      * The other replica is promoted while this one is being asked to hand over its state.
      */
     @Test
-    void demotedReplicaIsNotifiedAfterItRejectsTheMove() {
+    void replicaThatHasLostTheRoleEndsAlthoughItRejectsTheMove() {
         CoordinatorHarness one = CoordinatorHarness
             .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new HotSwap(true));
         one.nodes(A, B, C);
@@ -84,10 +84,9 @@ class MovedReplicaTest {
         assertThat(one.take(Effect.FreezeChild.class)).hasSize(1);
         one.receiveRecord(
                 requireNonNull(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(), B.id(), 0, null).apply(row)));
-        assertThat(one.take(Effect.ChangeClaim.class)).isEmpty();
         one.receive(new CoordinatorInput.MoveRejected(SPEC.key(), 10, 1, true, "not now"));
-        assertThat(one.take(Effect.ChangeClaim.class))
-            .containsExactly(new Effect.ChangeClaim(SPEC.key(), 10, 1, claim(A, 10, Role.PASSIVE)));
+        assertThat(one.take(Effect.ChangeClaim.class)).isEmpty();
+        assertThat(one.take(Effect.StopChild.class)).containsExactly(new Effect.StopChild(SPEC.key(), 10, 1, false));
     }
 
 }

@@ -128,15 +128,17 @@ class StandbyTest {
     }
 
     @Test
-    void demotedReplicaKeepsRunningAsStandby() {
+    void replicaThatHasLostTheRoleIsReplacedByAStandby() {
         this.one.receiveRecord(row(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)));
         this.one.takeAll();
         ChildRecord next = new RegistryCommand.Promote(SPEC.key(), 11, Set.of(), B.id(), 0, null)
             .apply(this.one.inMap(SPEC));
         this.one.receiveRecord(requireNonNull(next));
-        assertThat(this.one.take(Effect.ChangeClaim.class))
-            .containsExactly(new Effect.ChangeClaim(SPEC.key(), 10, 1, claim(A, 10, Role.PASSIVE)));
-        assertThat(this.one.take(Effect.StopChild.class)).isEmpty();
+        assertThat(this.one.take(Effect.StartChild.class)).isEmpty();
+        assertThat(this.one.endStopped()).containsExactly(new Effect.StopChild(SPEC.key(), 10, 1, false));
+        assertThat(this.one.take(Effect.ChangeClaim.class)).isEmpty();
+        assertThat(this.one.take(Effect.StartChild.class)).extracting(Effect.StartChild::claim)
+            .containsExactly(claim(A, 10, Role.PASSIVE).with(Claim.State.RUNNING, 2, null));
     }
 
     /**
@@ -149,7 +151,8 @@ class StandbyTest {
         assertThat(CoordinatorHarness.specs(CHILDREN))
             .allSatisfy((spec) -> assertThat(this.one.inMap(spec).claimOf(A.id()))
                 .isEqualTo(claim(A, 10, own.contains(spec) ? Role.ACTIVE : Role.PASSIVE)));
-        assertThat(this.one.take(Effect.StopChild.class)).isEmpty();
+        assertThat(this.one.take(Effect.StopChild.class)).hasSize(CHILDREN - own.size())
+            .noneMatch((stop) -> own.stream().anyMatch((spec) -> spec.key().equals(stop.key())));
     }
 
     @Test

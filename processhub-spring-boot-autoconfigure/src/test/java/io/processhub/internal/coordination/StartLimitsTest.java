@@ -44,7 +44,7 @@ class StartLimitsTest {
     void meetIssuer() {
         this.one.nodes(A, B);
         this.one.receive(new Message.Hello(B, true, false, false, true, new MemberProfile(Map.of(), MovePause.NONE,
-                Map.of("worker", Duration.ofSeconds(1)), List.of(), true, Set.of()), false));
+                Map.of("worker", Duration.ofSeconds(1)), List.of(), Set.of()), false));
     }
 
     @Test
@@ -92,10 +92,11 @@ class StartLimitsTest {
     void aLeavingIssuerIsReplaced() {
         assign(CHILD, null);
         this.one
-            .receive(new Message.Hello(
-                    B.withStatus(Member.Status.DRAINING), true, false, false, true, new MemberProfile(Map.of(),
-                            MovePause.NONE, Map.of("worker", Duration.ofSeconds(1)), List.of(), true, Set.of()),
-                    false));
+            .receive(
+                    new Message.Hello(
+                            B.withStatus(Member.Status.DRAINING), true, false, false, true, new MemberProfile(Map.of(),
+                                    MovePause.NONE, Map.of("worker", Duration.ofSeconds(1)), List.of(), Set.of()),
+                            false));
         pass(1);
         assertThat(this.one.take(Effect.StartChild.class).size()
                 + this.one.sent(A, Message.StartPermitRequest.class).size())
@@ -113,7 +114,7 @@ class StartLimitsTest {
         CoordinatorHarness.ownedBy(A, 10, A, B, C).forEach((spec) -> assign(spec, null));
         this.one.nodes(C, A, B);
         this.one.receive(new Message.Hello(C, true, false, false, true,
-                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), true, Set.of()), false));
+                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Set.of()), false));
         assertThat(permit(2)).hasSize(1);
         assertThat(this.one.endStopped()).hasSize(1);
     }
@@ -165,7 +166,7 @@ class StartLimitsTest {
         permit(1);
         this.one.nodes(C, A, B);
         this.one.receive(new Message.Hello(C, true, false, false, true,
-                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), true, Set.of()), false));
+                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Set.of()), false));
         assertThat(this.one.take(Effect.StopChild.class)).as("before the move has a permit").isEmpty();
         permit(1);
         assertThat(this.one.endStopped()).hasSize(1);

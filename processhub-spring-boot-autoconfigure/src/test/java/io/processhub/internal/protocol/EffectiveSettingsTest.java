@@ -43,8 +43,7 @@ class EffectiveSettingsTest {
         MembershipView directory = this.member.membership();
         directory.nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(eldest.node(), A.node())), Instant.EPOCH);
         directory.introduce(eldest, Instant.EPOCH);
-        directory.profile(eldest.id(),
-                new MemberProfile(settings, MovePause.NONE, Map.of(), List.of(), true, Set.of()));
+        directory.profile(eldest.id(), new MemberProfile(settings, MovePause.NONE, Map.of(), List.of(), Set.of()));
         this.effectiveSettings.membersChanged();
         return this.member.outbox()
             .take((rows) -> List.of())
@@ -93,7 +92,7 @@ class EffectiveSettingsTest {
         this.effectiveSettings.pauseMoves(true);
         assertThat(logged()).singleElement().asString().contains("Moves are paused");
         assertThat(this.effectiveSettings.mergePause(
-                new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), Map.of(), List.of(), true, Set.of())))
+                new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), Map.of(), List.of(), Set.of())))
             .isTrue();
         assertThat(this.effectiveSettings.areMovesPaused()).isTrue();
         assertThat(logged()).isEmpty();
@@ -103,12 +102,10 @@ class EffectiveSettingsTest {
     @Test
     void endedPauseIsNotLogged() {
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), Map.of(), List.of(), true, Set.of())))
-            .isTrue();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), Map.of(), List.of(), Set.of()))).isTrue();
         assertThat(logged()).isEmpty();
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), Map.of(), List.of(), true, Set.of())))
-            .isFalse();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), Map.of(), List.of(), Set.of()))).isFalse();
         assertThat(this.effectiveSettings.areMovesPaused()).isFalse();
     }
 

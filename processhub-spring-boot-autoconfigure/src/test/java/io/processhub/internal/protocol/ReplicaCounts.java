@@ -12,7 +12,7 @@ public final class ReplicaCounts {
     /** Decorate a strategy as the hub does. */
     public static DistributionStrategy applyTo(DistributionStrategy strategy) {
         return new ReplicaCountDistribution(new OwnerStrategies(strategy, new Singularity()).distribution(),
-                (spec, hubCopies) -> spec.replicas().orElse(hubCopies), true);
+                (spec, hubCopies) -> spec.replicas().orElse(hubCopies));
     }
 
 }

@@ -177,6 +177,18 @@ enum Mutant {
     /** A slow member never requests a longer lease. */
     LEASE_NEVER_EXTENDED(ScriptedScenario.EVERY_RESPONSE_LATE, "LeaseExtension", Change.NO, "renewed"),
 
+    /** The voters give an evicted member no time to stop its children. */
+    STOP_NOT_AWAITED(ScriptedScenario.SILENT_MEMBER_LOSES_ARBITER, "GrantTable", Change.NO, "awaitStop"),
+
+    /** The same without an arbiter. */
+    STOP_NOT_AWAITED_BY_MAJORITY(ScriptedScenario.SILENT_MEMBER_REMOVED_EARLY, "GrantTable", Change.NO, "awaitStop"),
+
+    /** A member takes a slow commit for a lost connection to the arbiter. */
+    SLOW_COMMIT_NOT_AWAITED(ScriptedScenario.SLOW_EVICTION, "Arbitration", Change.NO, "awaitsSlowCommit"),
+
+    /** A member blames the others for the loss of its own address. */
+    LOST_ADDRESS_IGNORED(ScriptedScenario.ADDRESS_LOST, "LocalMember", Change.NO, "isAddressLost"),
+
     /** Like {@link #LATE_RESPONSES}, with a database arbiter. */
     LATE_RESPONSES_WITH_ARBITER(RunKind.WITH_ARBITER, "Lease", Change.MORE, "isLate", "endOf"),
 

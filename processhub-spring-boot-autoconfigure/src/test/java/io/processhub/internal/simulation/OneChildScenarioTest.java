@@ -151,7 +151,7 @@ class OneChildScenarioTest {
 
     @ParameterizedTest
     @ValueSource(booleans = { false, true })
-    void rolesReturnToARestartedMemberWithoutRestartingAReplica(boolean boundedLoad) {
+    void rolesReturnToARestartedMemberAndOnlyTheirFormerInstancesEnd(boolean boundedLoad) {
         if (boundedLoad) {
             this.simulation.setup().useBoundedLoad();
         }
@@ -171,7 +171,10 @@ class OneChildScenarioTest {
 
         assertThat(back.active().size()).isBetween(boundedLoad ? 27 : before, boundedLoad ? 33 : before);
         assertThat(first.active()).hasSize(60 - back.active().size());
-        assertThat(instances()).isEqualTo(instances);
+        assertThat(instances()).hasSameSizeAs(instances)
+            .filteredOn((instance) -> !instances.contains(instance))
+            .hasSize(back.active().size())
+            .noneMatch(SimChild::isActive);
     }
 
     @ParameterizedTest
@@ -268,12 +271,13 @@ class OneChildScenarioTest {
         ChildKey key = this.specs.getFirst().key();
         SimNode first = activeNode(key);
         SimNode standby = nodes().get(1 - nodes().indexOf(first));
-        List<SimChild> instances = instances();
+        SimChild former = first.children().find(key);
+        SimChild promoted = standby.children().find(key);
 
         this.simulation.move(first, key, standby);
         run(Duration.ofSeconds(2));
         assertThat(first.moveResults()).containsExactly("null");
-        assertThat(instances()).isEqualTo(instances);
+        assertThat(instances()).hasSize(2).contains(promoted).doesNotContain(former);
         SimNode visitor = this.simulation.join();
         run(SETTLE);
         visitor.drain();

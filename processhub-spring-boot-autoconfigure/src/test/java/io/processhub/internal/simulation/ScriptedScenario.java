@@ -206,7 +206,22 @@ enum ScriptedScenario {
     ALL_MEMBERS_PAUSED(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::allMembersPaused),
 
     /** Children must keep working although each round trip outlasts the lease. */
-    EVERY_RESPONSE_LATE(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::everyResponseLate);
+    EVERY_RESPONSE_LATE(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::everyResponseLate),
+
+    /**
+     * A silent member renews its lease until its eviction, and then loses the arbiter.
+     */
+    SILENT_MEMBER_LOSES_ARBITER(new DatabaseArbiter(Duration.ofMinutes(2)),
+            CutOffScenarios::silentMemberLosesTheArbiterLate),
+
+    /** The cluster removes a silent member before that member has given up. */
+    SILENT_MEMBER_REMOVED_EARLY(CutOffScenarios::silentMemberRemovedEarly),
+
+    /** A healthy member must not stop its children while it evicts a silent one. */
+    SLOW_EVICTION(new DatabaseArbiter(Duration.ofMinutes(2)), CutOffScenarios::otherMemberSilentWhileCommitsAreSlow),
+
+    /** A member that has lost its address must not evict the other one. */
+    ADDRESS_LOST(new DatabaseArbiter(Duration.ofMinutes(2)), CutOffScenarios::addressLost);
 
     /**
      * A quorum of two among at most three voters, which removes lost voters immediately.

@@ -68,6 +68,10 @@ final class SimArbiter {
         this.clock = clock;
     }
 
+    boolean isVoter(SimNode node) {
+        return this.row.voters != null && this.row.voters.hasVoter(node.id());
+    }
+
     /** Return how often the voter set has been replaced. */
     long replacements() {
         return this.replacements;

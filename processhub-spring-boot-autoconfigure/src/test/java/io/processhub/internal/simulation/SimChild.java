@@ -102,6 +102,9 @@ final class SimChild {
     }
 
     void follow(Claim claim) {
+        if (isActive() && claim.role() != Role.ACTIVE) {
+            throw new AssertionError(key() + " has lost the active role without ending, and could be active twice");
+        }
         if (this.heartbeats != null && !isActive()) {
             this.heartbeats.restart();
         }

@@ -1,8 +1,5 @@
 package io.processhub.internal.simulation;
 
-import java.time.Duration;
-
-import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.restart.ExitReason;
@@ -38,24 +35,13 @@ final class SimHandover {
             reject(child, true);
             return;
         }
-        if (freeze.demotes()) {
-            // A child that does not check its role again is ended after its grace period.
-            boolean checks = !child.isHanging() && !this.simulation.setup().isChildDifficult(0.2);
-            this.scheduler.after(checks ? this.scheduler.millis(0, 100) : Duration.ofSeconds(5), () -> {
-                if (!child.isStopping()) {
-                    child.freeze();
-                    export(child, checks && !child.isHanging());
-                }
-            });
-            return;
-        }
         child.freeze();
         SimEntity entity = child.entity();
         if (entity != null) {
             entity.stop();
         }
         else {
-            this.scheduler.after(this.scheduler.millis(0, 100), () -> export(child, false));
+            this.scheduler.after(this.scheduler.millis(0, 100), () -> export(child));
         }
     }
 
@@ -72,12 +58,12 @@ final class SimHandover {
         });
     }
 
-    private void export(SimChild child, boolean demotes) {
+    private void export(SimChild child) {
         if (!this.children.isCurrent(child) || !child.isFreezing()) {
             return;
         }
         if (this.node.isPaused()) {
-            this.scheduler.after(this.scheduler.millis(50, 100), () -> export(child, demotes));
+            this.scheduler.after(this.scheduler.millis(50, 100), () -> export(child));
         }
         else if (this.simulation.setup().doesExportFail()) {
             reject(child, false);
@@ -91,11 +77,11 @@ final class SimHandover {
             this.children.exit(child, new ExitReason.Stopped());
         }
         else {
-            this.scheduler.after(this.scheduler.millis(0, 50), () -> saved(child, child.count(), demotes));
+            this.scheduler.after(this.scheduler.millis(0, 50), () -> saved(child, child.count()));
         }
     }
 
-    private void saved(SimChild child, long count, boolean demotes) {
+    private void saved(SimChild child, long count) {
         if (!this.children.isCurrent(child) || !child.isFreezing()) {
             return;
         }
@@ -108,14 +94,7 @@ final class SimHandover {
             this.simulation.stateCheck().handedOver(child, this.node.side());
         }
         child.freeze();
-        if (demotes && saved) {
-            child.thaw();
-            child.follow(child.claim().with(Role.PASSIVE));
-            this.node.signal(new CoordinatorInput.ChildDemoted(child.key(), child.startEpoch(), child.incarnation()));
-        }
-        else {
-            this.children.exit(child, new ExitReason.Stopped());
-        }
+        this.children.exit(child, new ExitReason.Stopped());
     }
 
 }

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
@@ -45,7 +46,7 @@ final class SimSettings {
 
     private boolean differing;
 
-    private boolean boundedLoad;
+    private IntFunction<DistributionStrategy> distribution = ConsistentHashing::new;
 
     private boolean heartbeats;
 
@@ -133,11 +134,16 @@ final class SimSettings {
     }
 
     void useBoundedLoad() {
-        this.boundedLoad = true;
+        useDistribution((ring) -> new BoundedLoad(ring, BoundedLoad.DEFAULT_EPSILON));
+    }
+
+    /** Set the function that creates a strategy for a number of virtual nodes. */
+    void useDistribution(IntFunction<DistributionStrategy> strategy) {
+        this.distribution = strategy;
     }
 
     DistributionStrategy distribution(int ring) {
-        return this.boundedLoad ? new BoundedLoad(ring, BoundedLoad.DEFAULT_EPSILON) : new ConsistentHashing(ring);
+        return this.distribution.apply(ring);
     }
 
     void useRestartPolicy(RestartPolicy policy) {

@@ -42,9 +42,9 @@ class VotingScenariosTest {
 
     /** The mutants that are safe, but cause needless waits or evictions. */
     private static final Set<Mutant> DELAYING = Set.of(Mutant.RESIGNS_LATE, Mutant.RETURN_NOT_AWAITED,
-            Mutant.COMMIT_RENEWS_NOTHING, Mutant.OWN_PAUSE_COUNTED, Mutant.LEASE_NEVER_EXTENDED,
-            Mutant.MINORITY_EVICTS_AT_ONCE, Mutant.MAJORITY_SHOWS_NO_PRESENCE, Mutant.MOVE_IGNORES_SILENCE,
-            Mutant.REMOVAL_IGNORES_SILENCE);
+            Mutant.COMMIT_RENEWS_NOTHING, Mutant.SLOW_COMMIT_NOT_AWAITED, Mutant.LOST_ADDRESS_IGNORED,
+            Mutant.OWN_PAUSE_COUNTED, Mutant.LEASE_NEVER_EXTENDED, Mutant.MINORITY_EVICTS_AT_ONCE,
+            Mutant.MAJORITY_SHOWS_NO_PRESENCE, Mutant.MOVE_IGNORES_SILENCE, Mutant.REMOVAL_IGNORES_SILENCE);
 
     private static final int SEEDS = 2;
 
@@ -254,8 +254,8 @@ class VotingScenariosTest {
         // Require a majority of a fixed sample, because not every seed exposes the
         // mutant.
         for (long seed = 0; seed < SEEDS_PER_MUTANT && found <= SEEDS_PER_MUTANT / 2; seed++) {
-            found += isShown(loader, seed,
-                    DELAYING.contains(mutant) ? "\\[(waited|evictions)]" : ": two active | active under ") ? 1 : 0;
+            found += isShown(loader, seed, DELAYING.contains(mutant) ? "\\[(waited|evictions)]"
+                    : ": two active | active under |\\[members that run ") ? 1 : 0;
         }
         assertThat(loader.changed()).as("methods changed").isEqualTo(mutant.methods().size());
         assertThat(found).as("seeds that expose %s", mutant).isGreaterThan(SEEDS_PER_MUTANT / 2);

@@ -1,5 +1,6 @@
 package io.processhub.internal.hazelcast.delivery;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -135,6 +136,11 @@ public final class HazelcastCluster implements Cluster {
     @Override
     public String address() {
         return MemberNode.format(this.hazelcast.getCluster().getLocalMember().getSocketAddress());
+    }
+
+    @Override
+    public InetAddress inetAddress() {
+        return this.hazelcast.getCluster().getLocalMember().getSocketAddress().getAddress();
     }
 
     @Override
