@@ -1,5 +1,7 @@
 package io.processhub.sample.input;
 
+import java.io.ByteArrayInputStream;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -37,6 +39,13 @@ record Csv(List<String> columns, List<Row> rows) {
     record Row(int line, List<String> fields) {
 
         private static Row of(CsvRecord row) {
+            // FastCSV replaces the bytes that it cannot decode. UTF-16 that is read as
+            // another charset contains NUL characters.
+            if (row.getFields().stream().anyMatch((field) -> field.contains("\uFFFD") || field.contains("\0"))) {
+                throw new InvalidInputException("line " + row.getStartingLineNumber()
+                        + ": wrong encoding. Save the file as \"CSV UTF-8\", or specify its"
+                        + " encoding in the Content-Type header, such as text/csv; charset=windows-1252.");
+            }
             return new Row((int) row.getStartingLineNumber(), row.getFields().stream().map(String::strip).toList());
         }
 
@@ -48,29 +57,49 @@ record Csv(List<String> columns, List<Row> rows) {
 
     /**
      * Parse a table.
+     * @param charset the charset of a file without a byte order mark
      * @param required the required columns
-     * @throws InvalidInputException if no header has the required columns or the text is
-     * not valid CSV; the message includes the line number
+     * @throws InvalidInputException if the file is not valid in its charset, no header
+     * has the required columns, or the text is not valid CSV
      */
-    static Csv read(String text, List<String> required) {
+    static Csv read(byte[] file, Charset charset, List<String> required) {
         for (char separator : SEPARATORS) {
-            Csv table = read(text, separator, required);
+            Csv table = read(file, charset, separator, required);
             if (table != null) {
                 return table;
             }
         }
-        throw new InvalidInputException("line 1: '" + text.lines().findFirst().orElse("")
+        throw new InvalidInputException("line 1: '" + firstRow(file, charset)
                 + "' (expected: a header with the columns " + String.join(",", required) + ")");
     }
 
-    private static @Nullable Csv read(String text, char separator, List<String> required) {
+    /** Return the first row for an error message, including its quotes. */
+    private static String firstRow(byte[] file, Charset charset) {
+        try {
+            return CsvReader.builder()
+                .detectBomHeader(true)
+                .quoteCharacter('\0')
+                .ofCsvRecord(new ByteArrayInputStream(file), charset)
+                .stream()
+                .findFirst()
+                .map((row) -> String.join(",", row.getFields()))
+                .orElse("");
+        }
+        catch (CsvParseException ex) {
+            // The row exceeds FastCSV's size limits.
+            return "";
+        }
+    }
+
+    private static @Nullable Csv read(byte[] file, Charset charset, char separator, List<String> required) {
         Iterator<CsvRecord> records = CsvReader.builder()
             .fieldSeparator(separator)
             .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
             .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
             .trimWhitespacesAroundQuotes(true)
             .allowUnclosedQuote(false)
-            .ofCsvRecord(text)
+            .detectBomHeader(true)
+            .ofCsvRecord(new ByteArrayInputStream(file), charset)
             .iterator();
         try {
             for (int i = 0; i < HEADER_SEARCH_LIMIT && records.hasNext(); i++) {

@@ -1,11 +1,13 @@
 package io.processhub.sample.input;
 
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
@@ -51,7 +53,7 @@ public final class MonitorBatch {
      * message includes their line numbers
      */
     public static List<ChildSpec> ofCsv(byte[] file, @Nullable Charset charset) {
-        Csv table = Csv.read(TextFile.read(file, charset), COLUMNS);
+        Csv table = Csv.read(file, Objects.requireNonNullElse(charset, StandardCharsets.UTF_8), COLUMNS);
         Csv.requireOnce("tags", table.columns(), "header");
         MonitorBatch batch = new MonitorBatch();
         table.rows().forEach((row) -> batch.add("line " + row.line(), () -> request(table, row)));

@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,8 +18,15 @@ class CsvTest {
 
     private static final List<String> COLUMNS = List.of("id", "url");
 
+    private static Csv parse(String text) {
+        return Csv.read(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8, COLUMNS);
+    }
+
     private static List<List<String>> read(String text) {
-        Csv table = Csv.read(text, COLUMNS);
+        return fields(parse(text));
+    }
+
+    private static List<List<String>> fields(Csv table) {
         return table.rows()
             .stream()
             .map((row) -> List.of(String.valueOf(table.field(row, "id")), String.valueOf(table.field(row, "url"))))
@@ -69,37 +77,33 @@ class CsvTest {
 
     @Test
     void linesAreCountedWhereRowsBegin() {
-        assertThat(Csv.read("id,url\n\"b\nb\nb\",x\n\nc,y\n", COLUMNS).rows()).extracting(Csv.Row::line)
-            .containsExactly(2, 6);
+        assertThat(parse("id,url\n\"b\nb\nb\",x\n\nc,y\n").rows()).extracting(Csv.Row::line).containsExactly(2, 6);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = { "", "\n", "id,link\na,x", "name,url\n\"a\",x", "a,x\nb,y" })
+    @ValueSource(strings = { "", "\n", "id,link\na,x", "\"id\";\"link\"", "name,url\n\"a\",x", "a,x\nb,y" })
     void aHeaderIsNeeded(String text) {
-        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> Csv.read(text, COLUMNS))
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> parse(text))
             .withMessage("line 1: '" + text.lines().findFirst().orElse("")
                     + "' (expected: a header with the columns id,url)");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = { "UTF-8", "UTF-16", "UTF-16LE", "UTF-16BE" })
-    void encodingIsDetectedFromFirstBytes(String encoding) {
-        byte[] file = "id,url\nZürich 東京,x".getBytes(Charset.forName(encoding));
-        assertThat(TextFile.read(file, null)).isEqualTo("id,url\nZürich 東京,x");
+    @ValueSource(strings = { "UTF-8", "UTF-16LE", "UTF-16BE" })
+    void byteOrderMarkOverridesTheDeclaredCharset(String encoding) {
+        byte[] file = "\uFEFFid;url\nZürich 東京;x".getBytes(Charset.forName(encoding));
+        assertThat(fields(Csv.read(file, StandardCharsets.ISO_8859_1, COLUMNS)))
+            .containsExactly(List.of("Zürich 東京", "x"));
     }
 
-    @Test
-    void byteOrderMarkIsStripped() {
-        assertThat(TextFile.read("\uFEFFid".getBytes(StandardCharsets.UTF_8), null)).isEqualTo("id");
-        assertThat(TextFile.read("\uFEFFid".getBytes(StandardCharsets.UTF_16LE), null)).isEqualTo("id");
-    }
-
-    @Test
-    void otherEncodingsMustBeDeclared() {
-        byte[] file = "Zürich".getBytes(StandardCharsets.ISO_8859_1);
-        assertThat(TextFile.read(file, StandardCharsets.ISO_8859_1)).isEqualTo("Zürich");
-        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> TextFile.read(file, null))
-            .withMessageContainingAll("file: not valid UTF-8", "\"CSV UTF-8\"", "charset=windows-1252");
+    @ParameterizedTest
+    @CsvSource({ "ISO-8859-1, 2", "UTF-16LE, 1", "UTF-16BE, 1" })
+    void otherEncodingsMustBeDeclared(Charset charset, int line) {
+        byte[] file = "id,url\nZürich,x".getBytes(charset);
+        assertThat(fields(Csv.read(file, charset, COLUMNS))).containsExactly(List.of("Zürich", "x"));
+        assertThatExceptionOfType(InvalidInputException.class)
+            .isThrownBy(() -> Csv.read(file, StandardCharsets.UTF_8, COLUMNS))
+            .withMessageContainingAll("line " + line + ": wrong encoding", "\"CSV UTF-8\"", "charset=windows-1252");
     }
 
 }
