@@ -34,9 +34,7 @@
     <spring-cloud.version>2026.0.0</spring-cloud.version>
     <!-- The version that micrometer-tracing uses. -->
     <context-propagation.version>1.2.1</context-propagation.version>
-    <!-- The version that the library is compiled against, and that applications without Boot's dependency management get.
-         Lowering it would prevent their new members from joining running clusters. The boot-4.1 profile selects the oldest
-         supported version. -->
+    <!-- The version that the library is compiled against, and that applications without Boot's dependency management get. -->
     <hazelcast.version>5.7.0</hazelcast.version>
     <archunit.version>1.5.0</archunit.version>
     <error-prone.version>2.52.0</error-prone.version>
@@ -336,13 +334,12 @@
         <module>benchmarks</module>
       </modules>
     </profile>
-    <!-- The oldest supported Spring Boot, with the Hazelcast version that it manages. -->
+    <!-- The oldest supported Spring Boot. Hazelcast keeps its version, because startup rejects the one that this Boot manages. -->
     <profile>
       <id>boot-4.1</id>
       <properties>
         <spring-boot.version>4.1.2</spring-boot.version>
         <spring-cloud.version>2025.1.2</spring-cloud.version>
-        <hazelcast.version>5.5.0</hazelcast.version>
       </properties>
       <build>
         <plugins>

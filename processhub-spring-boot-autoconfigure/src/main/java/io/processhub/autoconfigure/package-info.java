@@ -30,7 +30,7 @@
  * and Jet. ProcessHub uses neither, nor Hazelcast's SQL or client protocol. The Java
  * deserialization filter of its member rejects all classes below
  * {@code com.hazelcast.shaded}. This assessment of December 2026 is based on the class
- * references in the 5.7.0 jar, and does not cover the older copies in 5.5.0 and 5.6.0:
+ * references in the 5.7.0 jar:
  * <ul>
  * <li>CVE-2026-54512 to CVE-2026-54518, CVE-2026-91776, CVE-2026-91777 and others affect
  * {@code jackson-databind}, to which no Hazelcast class refers.</li>

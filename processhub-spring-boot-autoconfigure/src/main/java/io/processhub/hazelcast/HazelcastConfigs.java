@@ -51,7 +51,7 @@ import io.processhub.runtime.RegistryStore;
  * <li>Give member traffic its own port with {@code
  * config.getAdvancedNetworkConfig().setEnabled(true).setMemberEndpointConfig(...)}.
  * Otherwise, one frozen or unreachable member can block the heartbeats between the
- * others, in Hazelcast 5.7.0 and earlier.</li>
+ * others, in Hazelcast 5.7.0.</li>
  * <li>If you create the instance, call {@code HazelcastConfigs.protect(config, hubId,
  * quorum)} with the {@code MapQuorum} bean to reject registry writes on a side without a
  * quorum. This protection delays startup by up to one {@code heartbeat-interval}.</li>
@@ -348,17 +348,8 @@ public final class HazelcastConfigs {
      * do not use it, and explicitly registered serializers still work.
      */
     private static void disableReflectiveCompact(CompactSerializationConfig compact) {
-        try {
-            CompactSerializationConfig.class.getMethod("setZeroConfigFilter", JavaSerializationFilterConfig.class)
-                .invoke(compact,
-                        new JavaSerializationFilterConfig().setDefaultsDisabled(true).setWhitelist(new ClassFilter()));
-        }
-        catch (NoSuchMethodException ex) {
-            // Hazelcast has this filter since 5.7.
-        }
-        catch (ReflectiveOperationException ex) {
-            throw new IllegalStateException("Failed to restrict Compact deserialization", ex);
-        }
+        compact.setZeroConfigFilter(
+                new JavaSerializationFilterConfig().setDefaultsDisabled(true).setWhitelist(new ClassFilter()));
     }
 
 }

@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 import com.hazelcast.core.Hazelcast;
-import com.hazelcast.instance.BuildInfoProvider;
 import io.processhub.Member;
 import io.processhub.support.Children;
 import io.processhub.support.SleepingChild;
@@ -170,8 +169,6 @@ class TestKitClusterTest {
         }
         assertThat(output).contains("30 children were not handed over because no other member could accept them");
         assertThat(TestJvm.warnings(output)).isEmpty();
-        assertThat(output.getAll().lines().filter((line) -> line.contains(TestJvm.VULNERABLE)))
-            .hasSize(BuildInfoProvider.getBuildInfo().getVersion().startsWith("5.5") ? 3 : 0);
     }
 
     @Test

@@ -24,8 +24,6 @@ import static org.awaitility.Awaitility.await;
  */
 public final class TestJvm implements AutoCloseable {
 
-    public static final String VULNERABLE = "Hazelcast 5.5.0 has the vulnerabilities";
-
     /**
      * Kills a process when standard input closes, which happens however the test's JVM
      * ends. Unlike a thread of that process, it also works while the process is paused.
@@ -81,16 +79,15 @@ public final class TestJvm implements AutoCloseable {
 
     /**
      * Return the warnings and errors in a log, except those that the environment causes:
-     * a stall of the machine, a machine without a network, Hazelcast's test JAR on the
-     * class path, and the old Hazelcast of Spring Boot 4.1.
+     * a stall of the machine, a machine without a network, and Hazelcast's test JAR on
+     * the class path.
      */
     public static Stream<String> warnings(CharSequence log) {
         return log.toString()
             .lines()
             .filter((line) -> line.contains("WARN") || line.contains("ERROR"))
             .filter((line) -> !line.contains("This member did not run for")
-                    && !line.contains("Unable to retrieve localhost") && !line.contains("Classpath misconfiguration")
-                    && !line.contains(VULNERABLE));
+                    && !line.contains("Unable to retrieve localhost") && !line.contains("Classpath misconfiguration"));
     }
 
     public String log() {

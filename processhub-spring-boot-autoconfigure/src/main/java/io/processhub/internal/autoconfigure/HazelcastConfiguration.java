@@ -62,6 +62,11 @@ public class HazelcastConfiguration {
     private static final Set<String> MORE_THAN_WARNINGS = Set.of("info", "debug", "trace");
 
     @Bean
+    static HazelcastVersionCheck processHubHazelcastVersionCheck() {
+        return new HazelcastVersionCheck();
+    }
+
+    @Bean
     static HazelcastInitializer processHubHazelcastInitializer() {
         return new HazelcastInitializer();
     }

@@ -42,10 +42,6 @@ record HubNode(HazelcastInstance hazelcast, HazelcastCluster cluster) implements
         if (!missing.isEmpty()) {
             throw unsuitable(missing);
         }
-        String warning = HazelcastRequirements.versionWarning(hazelcast);
-        if (warning != null) {
-            log.warn(warning);
-        }
     }
 
     /**

@@ -10,8 +10,6 @@ import com.hazelcast.config.MapStoreConfig;
 import com.hazelcast.config.SplitBrainProtectionConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.splitbrainprotection.SplitBrainProtectionOn;
-import com.hazelcast.version.MemberVersion;
-import com.hazelcast.version.Version;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.hazelcast.map.HigherEpochMergePolicy;
@@ -31,12 +29,6 @@ public final class HazelcastRequirements {
      * The Hazelcast property that makes a member shut down when the JVM starts to exit.
      */
     public static final String SHUTDOWN_HOOK = "hazelcast.shutdownhook.enabled";
-
-    private static final Version OLDEST_TESTED = Version.of(5, 5);
-
-    private static final Version OLDEST_WITHOUT_ADVISORIES = Version.of(5, 7);
-
-    private static final Version NEWEST_TESTED = Version.of(5, 7);
 
     private HazelcastRequirements() {
     }
@@ -130,31 +122,6 @@ public final class HazelcastRequirements {
         SplitBrainProtectionConfig found = (protection != null)
                 ? config.getSplitBrainProtectionConfigs().get(protection) : null;
         return found != null && found.isEnabled() && found.getProtectOn() != SplitBrainProtectionOn.READ;
-    }
-
-    /**
-     * Return a warning if this version of Hazelcast is vulnerable or untested, or null.
-     */
-    public static @Nullable String versionWarning(HazelcastInstance hazelcast) {
-        return versionWarning(hazelcast.getCluster().getLocalMember().getVersion());
-    }
-
-    static @Nullable String versionWarning(MemberVersion version) {
-        if (version.asVersion().isBetween(OLDEST_WITHOUT_ADVISORIES, NEWEST_TESTED)) {
-            return null;
-        }
-        if (version.asVersion().isBetween(OLDEST_TESTED, NEWEST_TESTED)) {
-            return """
-                    Hazelcast %s has the vulnerabilities CVE-2026-107725 and CVE-2026-107726, which 5.7.0 fixes. Override the \
-                    version that Spring Boot manages: <hazelcast.version>5.7.0</hazelcast.version> with Spring Boot's Maven \
-                    parent, or extra["hazelcast.version"] = "5.7.0" in Gradle. Changing the minor version requires a stop of \
-                    all members."""
-                .formatted(version);
-        }
-        return "Hazelcast %s is %s than the versions that ProcessHub is tested with (%s to %s). Failure detection and takeover"
-            .formatted(version, version.asVersion().isLessThan(OLDEST_TESTED) ? "older" : "newer", OLDEST_TESTED,
-                    NEWEST_TESTED)
-                + " may not work as documented. Choose a tested version in the build of the application; changing the major or minor version requires a stop of all members.";
     }
 
 }

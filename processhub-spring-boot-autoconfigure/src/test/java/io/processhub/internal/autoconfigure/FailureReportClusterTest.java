@@ -1,15 +1,9 @@
 package io.processhub.internal.autoconfigure;
 
 import java.io.IOException;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.net.ServerSocket;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.util.List;
-import java.util.Objects;
 
-import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildContext;
@@ -28,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -204,20 +197,6 @@ class FailureReportClusterTest {
                 "The lease and failure detection settings conflict:" + System.lineSeparator() + "    - ",
                 "processhub.cluster.heartbeat-timeout is 5s, less than twice processhub.lease-duration, 3s",
                 "Set processhub.cluster.heartbeat-timeout to 6s or more", "on all members");
-    }
-
-    @ParameterizedTest
-    @ValueSource(classes = { LacksMethod.class, LacksClass.class })
-    void outdatedHazelcastIsReportedWithVersionProperty(Class<?> source, CapturedOutput output) {
-        fail(source);
-        assertThat(output).contains("APPLICATION FAILED TO START", "Hazelcast 5.5 to 5.7",
-                "is on the class path, but it lacks", "<hazelcast.version>5.7.0</hazelcast.version>");
-    }
-
-    @Test
-    void unrelatedMissingClassIsLeftToBoot(CapturedOutput output) {
-        fail(LacksOther.class);
-        assertThat(output).doesNotContain("hazelcast.version");
     }
 
     /** Start with only this file, because command-line properties would override it. */
@@ -440,48 +419,6 @@ class FailureReportClusterTest {
 
     @HubProcess("ticker")
     static class OtherTicker extends SleepingChild {
-
-    }
-
-    static class LacksMethod {
-
-        @Bean
-        Object lacking() throws IllegalAccessException {
-            try {
-                return MethodHandles.lookup().findVirtual(Config.class, "setNew", MethodType.methodType(void.class));
-            }
-            catch (NoSuchMethodException ex) {
-                // The cause has the JVM's own message.
-                throw (NoSuchMethodError) Objects.requireNonNull(ex.getCause());
-            }
-        }
-
-    }
-
-    static class LacksClass {
-
-        @Bean
-        Object lacking() throws IOException, ClassNotFoundException {
-            URL[] testsOnly = { LacksClass.class.getProtectionDomain().getCodeSource().getLocation() };
-            try (URLClassLoader withoutHazelcast = new URLClassLoader(testsOnly, null)) {
-                return withoutHazelcast.loadClass(UsesHazelcast.class.getName()).getDeclaredMethods();
-            }
-        }
-
-        interface UsesHazelcast {
-
-            HazelcastInstance instance();
-
-        }
-
-    }
-
-    static class LacksOther {
-
-        @Bean
-        Object lacking() {
-            throw new NoClassDefFoundError("com/example/Other");
-        }
 
     }
 

@@ -27,7 +27,6 @@ import com.hazelcast.map.IMap;
 import com.hazelcast.nio.serialization.genericrecord.GenericRecord;
 import com.hazelcast.nio.serialization.genericrecord.GenericRecordBuilder;
 import com.hazelcast.partition.Partition;
-import com.hazelcast.version.MemberVersion;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
@@ -47,7 +46,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 @Tag("cluster")
 @Tag("security")
@@ -203,7 +201,6 @@ class HazelcastMemberClusterTest {
 
     @Test
     void compactDataDoesNotInstantiateTheClassThatItNames() {
-        assumeFalse(HazelcastInternals.version().matches("5\\.[56]\\..*"), "The filter requires Hazelcast 5.7");
         try (HazelcastMembers members = new HazelcastMembers(2)) {
             GenericRecord data = GenericRecordBuilder.compact(Point.class.getName()).setInt32("x", 1).build();
             members.get(0).getMap("compact").set("key", data);
@@ -256,17 +253,6 @@ class HazelcastMemberClusterTest {
         Config config = HazelcastConfigs.complete(externalConfig().addMapConfig(own));
         assertThat(config.findMapConfig(HazelcastConfigs.registryName("feeds")).getBackupCount()).isEqualTo(3);
         assertThat(HazelcastConfigs.complete(config).getMapConfigs()).hasSameSizeAs(config.getMapConfigs());
-    }
-
-    @Test
-    void onlyVulnerableAndUntestedVersionsCauseAWarning() {
-        assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 4, 1))).contains("5.4.1 is older");
-        assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 6, 0))).contains("CVE-2026-107725",
-                "CVE-2026-107726", "<hazelcast.version>5.7.0<");
-        assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 7, 3))).isNull();
-        assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 8, 0))).contains("5.8.0 is newer",
-                "5.5 to 5.7");
-        assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(6, 0, 0))).contains("6.0.0 is newer");
     }
 
     @Test

@@ -3,11 +3,10 @@ package io.processhub.internal.hazelcast.bridge;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.GeneratedBuildProperties;
 import com.hazelcast.internal.util.ThreadUtil;
 
 /** Static functions that Hazelcast offers only in non-public classes. */
@@ -24,9 +23,17 @@ public final class HazelcastInternals {
     private HazelcastInternals() {
     }
 
-    /** Return the version of Hazelcast on the class path, from its jar's manifest. */
+    /**
+     * Return the version of Hazelcast on the class path. A shaded jar has the
+     * application's manifest, and the compiler would inline a direct use of the constant.
+     */
     public static String version() {
-        return Objects.toString(HazelcastInstance.class.getPackage().getImplementationVersion(), "(unknown version)");
+        try {
+            return String.valueOf(GeneratedBuildProperties.class.getField("VERSION").get(null));
+        }
+        catch (ReflectiveOperationException ex) {
+            throw new IllegalStateException("Failed to read the version of Hazelcast", ex);
+        }
     }
 
     public static boolean isPartitionThread() {
