@@ -302,6 +302,39 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Copies the schema scripts to the other documented paths: MariaDB uses the script of MySQL, and Flyway needs a callback
+           under another name. The resources plugin cannot rename files. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>schema-scripts</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="source" location="src/main/resources/io/processhub/schema"/>
+                <property name="output" location="${project.build.outputDirectory}/io/processhub"/>
+                <property name="script" value="R__processhub.sql"/>
+                <property name="callback" value="afterMigrate__processhub.sql"/>
+                <copy file="${source}/mysql/${script}" tofile="${output}/schema/mariadb/${script}"/>
+                <copy file="${source}/h2/${script}" tofile="${output}/flyway/h2/${callback}"/>
+                <copy file="${source}/postgresql/${script}" tofile="${output}/flyway/postgresql/${callback}"/>
+                <concat destfile="${output}/flyway/mysql/${callback}" binary="true" overwrite="false">
+                  <file file="src/main/flyway/mysql-header.sql"/>
+                  <file file="${source}/mysql/${script}"/>
+                  <file file="src/main/flyway/mysql-footer.sql"/>
+                </concat>
+                <copy file="${output}/flyway/mysql/${callback}" tofile="${output}/flyway/mariadb/${callback}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Compiles a few Kotlin test classes. Declared first, because the Java tests use them. -->
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>

@@ -71,7 +71,7 @@ enum Concern {
     DIALECT((target) -> is(target, "product|vendor", Dialect.class) || is(target, "getErrorCode", SQLException.class)
             || target.getOwner().getSimpleName().matches("(H2|Postgres|MySql|MariaDb).*"), "jdbc.dialect.",
             // Its failure message names the folder of the vendor's scripts.
-            "ClusterSchema");
+            "DatabaseSchema");
 
     private final Predicate<AccessTarget> use;
 

@@ -4,4 +4,4 @@ databaseChangeLog:
       author: application
       changes:
         - sqlFile:
-            path: io/processhub/durability/schema-h2.sql
+            path: io/processhub/schema/h2/R__processhub.sql

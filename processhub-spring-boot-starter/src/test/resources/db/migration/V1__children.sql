@@ -1,1 +1,1 @@
-runscript from 'classpath:io/processhub/durability/schema-h2.sql';
+runscript from 'classpath:io/processhub/schema/h2/R__processhub.sql';

@@ -1,25 +1,10 @@
 /**
  * JDBC storage for durable children and their state.
  *
- * <h2>Scripts</h2>
+ * <h2>The schema script</h2>
  * <p>
  * The script {@code R__processhub.sql} in {@code io/processhub/schema/<vendor>} creates
- * all tables. To create only some, run the following scripts from this package in this
- * order, where {@code *} is {@code h2}, {@code postgresql} or {@code mysql} (also for
- * MariaDB).
- * <p>
- * {@code schema-*.sql} creates the tables for children and their checkpoints, without
- * which the application fails to start. {@code entity-*.sql} creates
- * {@code PROCESSHUB_ENTITY}, which durable entity types require. The optional
- * {@code transaction-*.sql} creates {@code PROCESSHUB_KEY}, {@code PROCESSHUB_MESSAGE}
- * and two more columns in {@code PROCESSHUB_ENTITY}. The optional {@code failure-*.sql}
- * adds a column and an index for failed messages. {@code arbiter-*.sql} creates the table
- * that the {@code database} strategy requires. {@code member-*.sql} creates
- * {@code PROCESSHUB_MEMBER}, which discovery and generated keys require.
- * <p>
- * On MySQL and MariaDB, use {@code failure-mysql-v2.sql}. The script
- * {@code failure-mysql.sql} is deprecated, because it copies the whole table. It has the
- * same result, and stays unchanged for migration histories that list its checksum.
+ * all tables, or upgrades those of an earlier version. Startup requires all of them.
  * <p>
  * The Flyway callback in {@code io/processhub/flyway/<vendor>} runs the same statements
  * at every migration. Unlike the repeatable migration, it leaves no entry in the history,
@@ -30,9 +15,8 @@
  * fails. If your own tool continues after that failure on MySQL or MariaDB, close its
  * connection, whose {@code lock_wait_timeout} the script could not restore.
  * <p>
- * The MySQL scripts choose the collation through a session variable, so run each script
- * on one connection. With {@code initialize-schema: always}, a member executes no DDL if
- * the tables and the index exist. MySQL and MariaDB need no particular driver options:
+ * With {@code initialize-schema: always}, a member executes no DDL if all tables and
+ * columns exist. MySQL and MariaDB need no particular driver options:
  * {@code useServerPrepStmts}, {@code useAffectedRows} and
  * {@code rewriteBatchedStatements} may be on or off.
  *

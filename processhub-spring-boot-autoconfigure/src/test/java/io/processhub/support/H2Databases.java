@@ -35,7 +35,7 @@ public final class H2Databases {
     public static Supplier<Arbiter> arbiters(String hubId) {
         DataSource database = inMemory();
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
-        tables.createForArbiter(database);
+        tables.create(database);
         return () -> new JdbcArbiter(database, PrimaryServer.of(database), tables, hubId, Duration.ofSeconds(1), false);
     }
 

@@ -41,7 +41,7 @@ class DurableTablesTest {
         .withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class,
                 DataSourceInitializationAutoConfiguration.class, JdbcTemplateAutoConfiguration.class,
                 ProcessHubAutoConfiguration.class, SeveralHubsAutoConfiguration.class))
-        .withPropertyValues("spring.sql.init.schema-locations=classpath:io/processhub/durability/schema-h2.sql",
+        .withPropertyValues("spring.sql.init.schema-locations=classpath:io/processhub/schema/h2/R__processhub.sql",
                 "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=never",
                 "processhub.cluster.join.mode=single", "processhub.cluster.port=" + FreePorts.first(1));
 
@@ -74,6 +74,9 @@ class DurableTablesTest {
         }
         try (TestDatabase server = TestDatabase.mySql()) {
             migrate("mysql", server.url());
+        }
+        try (TestDatabase server = TestDatabase.mariaDb()) {
+            migrate("mariadb", server.url());
         }
     }
 

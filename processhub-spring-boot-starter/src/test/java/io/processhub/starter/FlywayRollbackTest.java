@@ -66,6 +66,7 @@ class FlywayRollbackTest {
                     + jdbc.queryForObject("select current_database()", String.class)
                     + " set search_path = public, hub");
             new DurableTables("hub.PROCESSHUB_").create(server.database());
+            jdbc.execute("drop table hub.PROCESSHUB_MEMBER, hub.PROCESSHUB_KEY, hub.PROCESSHUB_MESSAGE");
             assertThat(migrate(server.database(), OWN, callback)).isOne();
             assertThat(jdbc.queryForList("select schemaname from pg_tables where tablename like 'processhub%'",
                     String.class))

@@ -70,7 +70,8 @@ class DashboardServingTest {
             assertThat(html.headers().firstValue("Content-Security-Policy").orElseThrow())
                 .startsWith("default-src 'none'; script-src 'self';");
             assertThat(shop.get(ENDPOINT + "@dashboard/missing.js").statusCode()).isEqualTo(404);
-            assertThat(shop.get(ENDPOINT + "@dashboard/..%2Fdurability%2Fschema-h2.sql").statusCode()).isIn(400, 404);
+            assertThat(shop.get(ENDPOINT + "@dashboard/..%2Fschema%2Fh2%2FR__processhub.sql").statusCode()).isIn(400,
+                    404);
 
             shop.hub().start(Shop.cart("cart").tag("eu")).join().orThrow();
             BrowserPage page = browser.page();

@@ -23,7 +23,6 @@ import org.slf4j.Logger;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DataAccessException;
-import org.springframework.dao.PermissionDeniedDataAccessException;
 import org.springframework.util.ClassUtils;
 
 /** Creates the arbiter that stores the voter set in the application's database. */
@@ -85,19 +84,10 @@ public final class DatabaseArbitration {
                     connections != database);
         }
 
-        /** Create or verify the table, and return whether the database is reachable. */
+        /** Create or verify the tables, and return whether the database is reachable. */
         private static boolean prepare(DurabilityProperties properties, DurableTables tables, DataSource database) {
             try (StartupWait _ = StartupWait.begin("for the database of " + STRATEGY)) {
-                if (DurableDatabase.shouldCreateSchema(properties, database)) {
-                    tables.createForArbiter(database);
-                }
-                if (tables.isArbiterMissingFrom(database)) {
-                    throw startFailure("the database has no table " + tables.prefix() + "RULING",
-                            "Set " + DurableDatabase.PREFIX
-                                    + ".initialize-schema to always, or create the table with the"
-                                    + " script io/processhub/durability/arbiter-*.sql in the ProcessHub jar",
-                            null);
-                }
+                new DatabaseSchema(database, tables).prepare(properties);
                 SchemaCheck.reportCollation(database, tables.arbiterTable());
                 if (DurableTables.isEmbedded(database)) {
                     log.warn("The arbiter database for {} is embedded, so other members cannot reach it. Run a single"
@@ -109,10 +99,8 @@ public final class DatabaseArbitration {
                 throw startFailure(String.valueOf(ex.getMessage()), "Point the DataSource at a supported database", ex);
             }
             catch (DataAccessException | IllegalStateException ex) {
-                String advice = (ex instanceof PermissionDeniedDataAccessException)
-                        ? SchemaCheck.adviseOnSchema(database, tables.arbiterTable()) : "";
-                log.warn("Failed to create or read the table for {}. {}No children run until it is writable: {}",
-                        STRATEGY, advice, String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
+                log.warn("Failed to create or read the table for {}. No children run until it is writable: {}",
+                        STRATEGY, String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
                 return false;
             }
         }

@@ -60,12 +60,12 @@ record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
                     "Add org.springframework.boot:spring-boot-starter-jdbc and a driver, and set spring.datasource.url. Of several DataSources, mark one with @Primary or @ProcessHubDataSource.");
         }
         DurabilityProperties durability = properties.durability();
-        ClusterSchema schema = new ClusterSchema(database,
+        DatabaseSchema schema = new DatabaseSchema(database,
                 PropertyValidation.under(DurableDatabase.PREFIX, durability::toTables));
         Duration limit = PropertyValidation.under(DurableDatabase.PREFIX, durability::checkedTimeLimit);
         String url = schema.awaitDatabase();
         HubDataSources.runInitializers(beans);
-        schema.prepare(properties);
+        schema.prepare(durability);
         DataSource connection = HubDataSources.forMemberTable(database, durability.connections() > 0, limit,
                 schema.tables());
         if (connection instanceof HubConnectionPool own) {

@@ -175,7 +175,7 @@ public final class HubBeans {
     }
 
     DurableDatabase database() {
-        // This bean waits for the database and reports all missing tables at once.
+        // This bean waits for a database that is still starting.
         shared(DatabaseMembership.class);
         return DurableDatabase.prepare(this.properties.durability(), this.properties.hubId(),
                 this.application.databases(), this.factory);
@@ -272,11 +272,7 @@ public final class HubBeans {
                             customStore(EntityStore.class, " and the entity types " + entityTypes + " are durable"),
                             EntityStore.class), null, monitor, clock());
         }
-        DurableDatabase database = get(DurableDatabase.class);
-        if (!entityTypes.isEmpty()) {
-            database.requireEntityTable(this.properties.durability());
-        }
-        return database.stateRows(this.properties.durability(), clock(), this.factory, monitor);
+        return get(DurableDatabase.class).stateRows(this.properties.durability(), clock(), this.factory, monitor);
     }
 
     private Clock clock() {

@@ -156,8 +156,8 @@ final class HubDataSources {
         try {
             if (HIKARI) {
                 name = Objects.requireNonNullElse(UnpooledHikariDataSource.poolName(source), name);
-                UnpooledHikariDataSource unpooled = (size == 0) ? null : UnpooledHikariDataSource.ifEquivalent(source,
-                        reachable, (other) -> !tables.isMissingFrom(other));
+                UnpooledHikariDataSource unpooled = (size == 0) ? null
+                        : UnpooledHikariDataSource.ifEquivalent(source, reachable, tables::isComplete);
                 if (unpooled != null) {
                     return unpooled.pool(settings);
                 }
@@ -180,8 +180,8 @@ final class HubDataSources {
 
     /** Return the source of the connections that the arbiter keeps open. */
     static DataSource forArbiter(DataSource source, DurableTables tables, boolean reachable) {
-        DataSource unpooled = HIKARI ? UnpooledHikariDataSource.ifEquivalent(source, reachable,
-                (other) -> !tables.isArbiterMissingFrom(other)) : null;
+        DataSource unpooled = HIKARI ? UnpooledHikariDataSource.ifEquivalent(source, reachable, tables::isComplete)
+                : null;
         if (unpooled != null) {
             return unpooled;
         }

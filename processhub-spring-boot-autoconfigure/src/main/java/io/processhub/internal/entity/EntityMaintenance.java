@@ -139,8 +139,7 @@ public record EntityMaintenance(StateSettings settings, ChildTypes types) {
         TransactionalStore database = this.settings.store().database();
         return retention != null && entity.alarm() == null
                 && entity.writtenAt() < this.settings.entities().clock().millis() - retention.toMillis()
-                && (database == null || !database.isInstalled()
-                        || database.messages().countDue(entity.key(), Long.MAX_VALUE, 1) == 0);
+                && (database == null || database.messages().countDue(entity.key(), Long.MAX_VALUE, 1) == 0);
     }
 
     /** The position of a retention's pass must last as long as the entities do. */

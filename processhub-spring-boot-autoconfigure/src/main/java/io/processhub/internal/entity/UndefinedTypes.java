@@ -130,7 +130,7 @@ public final class UndefinedTypes implements DueWork.Source {
             .flatMap(Stream::ofNullable)
             .forEach((catalog) -> types.addAll(catalog.findTypes(missing)));
         TransactionalStore database = this.stores.database();
-        if (database != null && database.isInstalled()) {
+        if (database != null) {
             database.messages()
                 .findDue(Long.MAX_VALUE, Due.START, OLDEST_MESSAGES)
                 .stream()

@@ -200,8 +200,8 @@ public final class Erasure {
 
     private @Nullable String findObstacle() {
         TransactionalStore database = this.stores.database();
-        if (database != null && !database.checkInstalled()) {
-            return TransactionalStore.NOT_INSTALLED;
+        if (database != null) {
+            database.requireSchema();
         }
         if (this.selector.group() != null) {
             return (database == null) ? "this hub has no messages without processhub.durability.store=jdbc" : null;

@@ -18,6 +18,7 @@ import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.RollbackDetector;
+import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -83,7 +84,9 @@ final class DatabaseMaintenance implements DueWork.Source {
 
     @Override
     public void poll() {
-        boolean newServer = Objects.requireNonNull(this.checkpoints.store().database()).abortDeadTransactions();
+        TransactionalStore database = Objects.requireNonNull(this.checkpoints.store().database());
+        database.requireSchema();
+        boolean newServer = database.abortDeadTransactions();
         RollbackDetector detector = this.store.rows().rollbacks();
         RollbackDetector.Finding finding = (detector != null) ? detector.poll() : RollbackDetector.Finding.INTACT;
         if (finding == RollbackDetector.Finding.LOST) {

@@ -78,12 +78,11 @@ final class MessageCommits implements MessageOutbox {
 
     static TransactionalStore requireDatabase(StateSettings settings) {
         TransactionalStore database = settings.store().database();
-        if (database == null || !database.checkInstalled()) {
-            throw new ProcessHubException("Messages are unavailable, because " + ((database != null)
-                    ? TransactionalStore.NOT_INSTALLED
-                    : "they need a database. Set processhub.durability.store to jdbc; an embedded H2 database is enough to try them")
-                    + ".");
+        if (database == null) {
+            throw new ProcessHubException("Messages are unavailable, because they need a database. Set"
+                    + " processhub.durability.store to jdbc; an embedded H2 database is enough to try them.");
         }
+        database.requireSchema();
         return database;
     }
 

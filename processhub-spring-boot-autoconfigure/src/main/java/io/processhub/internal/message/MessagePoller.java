@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -130,11 +129,8 @@ public final class MessagePoller implements DueWork.Source {
 
     @Override
     public void poll() {
-        TransactionalStore database = Objects.requireNonNull(this.commits.database());
+        TransactionalStore database = this.commits.requireDatabase();
         boolean check = this.polls++ % POLLS_PER_CHECK == 0 || !this.unpolled.isZero();
-        if (!(check ? database.checkInstalled() : database.isInstalled())) {
-            return;
-        }
         findReceivers(database.messages(), this.inboxes.now());
         if (check) {
             MessageStore.Backlog measured = database.messages().backlog(this.inboxes.now());

@@ -36,7 +36,7 @@ public final class MessagePurge implements DueWork.Source {
     @Override
     public void poll() {
         this.purging |= this.polls++ % POLLS_PER_PURGE == 0;
-        if (this.database.isInstalled() && this.responsible.test(PURGE)) {
+        if (this.responsible.test(PURGE)) {
             for (int page = 0; this.purging && page < MAX_PAGES.get(); page++) {
                 // A failure must not make every poll repeat it.
                 this.purging = false;

@@ -105,7 +105,7 @@ public final class ChildState {
         byte[] unwritten = this.writer.begin(opened.entry().version(), owner::holdsClaim, this::onSuperseded);
         byte[] stored = (unwritten != null) ? unwritten : opened.entry().bytes();
         TransactionalStore database = checkpoints.store().database();
-        this.row = (database != null && database.isInstalled() && this.store instanceof StateRow own) ? own : null;
+        this.row = (database != null && this.store instanceof StateRow own) ? own : null;
         this.journal = new StateJournal(forRepair ? StateEnvelope.salvage(stored).encode() : stored,
                 (database != null && this.row != null) ? database.keyRetention() : null);
         this.emptyVersion = this.journal.isEmpty() ? opened.entry().version() : -1;

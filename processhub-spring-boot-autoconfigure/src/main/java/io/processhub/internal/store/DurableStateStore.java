@@ -69,8 +69,8 @@ public final class DurableStateStore implements StateStore, StateQueries {
             // Each write of a schedule is committed anyway, and need not wait for other
             // members.
             boolean inRow = transactional || ScheduleKeys.isSchedule(claim.key().value());
-            byte[] content = (inRow && database() != null && rows().supportsTransactions())
-                    ? StateRow.pointer(claim.startId(), entry.bytes()) : entry.bytes();
+            byte[] content = (inRow && database() != null) ? StateRow.pointer(claim.startId(), entry.bytes())
+                    : entry.bytes();
             if (entry.epoch() != claim.epoch() || entry.startId() != claim.startId() || content == null
                     || !StateRow.isPointer(content)) {
                 return CompletableFuture.completedFuture(new HubStores.Opened(this, entry));
@@ -187,8 +187,8 @@ public final class DurableStateStore implements StateStore, StateQueries {
 
     /** Delete the row of a stopped start, which fences all its instances. */
     public CompletionStage<?> deleteRow(ChildKey child, long startId) {
-        return (this.rows != null && this.rows.supportsTransactions())
-                ? this.rows.deleteStopped(child, StateRow.rowKey(child, startId)) : CompletableFuture.allOf();
+        return (database() != null) ? rows().deleteStopped(child, StateRow.rowKey(child, startId))
+                : CompletableFuture.allOf();
     }
 
     @Override

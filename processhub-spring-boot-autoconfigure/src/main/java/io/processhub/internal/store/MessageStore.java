@@ -141,8 +141,7 @@ public interface MessageStore {
 
     /**
      * Return some messages to one receiver: the first pending ones, or the latest that
-     * have failed. Without the index of {@code failure-*.sql}, only the hub's latest
-     * failures are searched.
+     * have failed.
      */
     List<StoredMessage> listTo(ChildKey receiver, StoredMessage.Status status, int limit);
 

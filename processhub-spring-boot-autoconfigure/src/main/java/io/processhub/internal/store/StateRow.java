@@ -76,7 +76,7 @@ public record StateRow(StateRows rows, ChildKey child, ChildKey key, boolean pla
     }
 
     private boolean isPlain() {
-        return this.plain && this.rows.supportsTransactions();
+        return this.plain && this.rows.database() != null;
     }
 
     private StoredState toRow(long epoch, long version, byte[] bytes) {

@@ -110,9 +110,9 @@ public final class StateRows {
         return (this.database != null) ? this.database.batchDelay() : Duration.ZERO;
     }
 
-    /** Return the detector, which needs the table of keys. */
+    /** Return the detector, or {@code null} for a custom store. */
     public @Nullable RollbackDetector rollbacks() {
-        return supportsTransactions() ? this.rollbacks : null;
+        return this.rollbacks;
     }
 
     /** Record that the database has committed a write or a new epoch. */
@@ -179,10 +179,6 @@ public final class StateRows {
 
     @Nullable TransactionalStore database() {
         return this.database;
-    }
-
-    boolean supportsTransactions() {
-        return this.database != null && this.database.isInstalled();
     }
 
     CompletableFuture<@Nullable StoredState> send(Request request) {
@@ -266,16 +262,14 @@ public final class StateRows {
      */
     Replace write(ChildKey row, StoredState state, boolean plain, long base) {
         return new Replace(row, new Expected(state.epoch(), lowestVersion(this.writer, base), state.version() - 1),
-                entryOf(state, plain), supportsTransactions() ? this.clock.millis() : 0);
+                entryOf(state, plain), (this.database != null) ? this.clock.millis() : 0);
     }
 
     /** Execute one batch. This method blocks. */
     Map<ChildKey, StoredState> update(List<Request> batch) {
         if (this.database != null
                 && batch.stream().anyMatch((request) -> request.command() instanceof StateCommand.Open)) {
-            // Another member may already have stored keys in tables that this one has not
-            // seen.
-            this.database.checkInstalled();
+            this.database.requireSchema();
             Optional.ofNullable(rollbacks())
                 .ifPresent((detector) -> detector.beforeOpening(epochsToOpen(batch).keySet()));
         }

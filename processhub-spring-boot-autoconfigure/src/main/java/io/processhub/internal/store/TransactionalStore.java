@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.ConnectionWatch;
+import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,18 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public interface TransactionalStore {
 
-    /** The remedy for a database without the necessary tables. */
-    String NOT_INSTALLED = "the database lacks the tables for transactions and messages. Run the scripts entity-*.sql and"
-            + " transaction-*.sql from io/processhub/durability in the ProcessHub jar, or set processhub.durability.initialize-schema to always";
-
-    /** Return whether the tables are known to exist, without querying the database. */
-    boolean isInstalled();
-
     /**
-     * Return whether the tables exist. Another member may have created them since the
-     * last check.
+     * Verify the schema, in case the database was unreachable at startup. After the first
+     * success, this method does not query the database.
+     * @throws NotStoredException if the schema is incomplete or the database is
+     * unreachable
      */
-    boolean checkInstalled();
+    void requireSchema();
 
     /** Return whether the database has responded recently, without querying it. */
     boolean isResponding();

@@ -180,8 +180,7 @@ public class StateBinding {
 
     /** Store an error for operators, if this is a durable entity. */
     public final void recordError(String operation, Throwable failure) {
-        TransactionalStore database = database();
-        if (database != null && database.isInstalled() && this.child.checkpoints().store().isDurable(this.child.type())
+        if (database() != null && this.child.checkpoints().store().isDurable(this.child.type())
                 && ChildTraits.of(key()).stateOutlivesRecord()) {
             this.child.checkpoints().recordError(key(), operation + ": " + FailureText.withRoot(failure));
         }

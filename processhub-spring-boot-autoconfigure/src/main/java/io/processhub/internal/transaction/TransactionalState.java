@@ -15,7 +15,6 @@ import io.processhub.ChildStateException;
 import io.processhub.State;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateJournal;
-import io.processhub.internal.store.TransactionalStore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,18 +126,8 @@ public final class TransactionalState extends StateBinding implements State<Obje
 
     @Override
     @Nullable String transactionObstacle() {
-        TransactionalStore database = database();
-        if (row() != null) {
-            return null;
-        }
-        if (database == null || !child().checkpoints().store().isDurable(child().type())) {
-            return "the state is not stored in the application's database. Set processhub.durability.store to jdbc and keep the type durable, or make the change outside the transaction";
-        }
-        if (!database.isInstalled()) {
-            return TransactionalStore.NOT_INSTALLED;
-        }
-        this.stored.abandon("it started before the tables for transactions were found");
-        return "the child started before the tables for transactions were found, and now restarts to use them";
+        return (row() != null) ? null
+                : "the state is not stored in the application's database. Set processhub.durability.store to jdbc and keep the type durable, or make the change outside the transaction";
     }
 
     @Override

@@ -167,7 +167,7 @@ class ArbiterConnectionTest {
 
     @Test
     void poolSettingsApplyWhenTheDatabaseWasDownAtStartup() throws SQLException {
-        new DurableTables(this.schema + "." + DurableTables.PREFIX).createForArbiter(postgres.database());
+        new DurableTables(this.schema + "." + DurableTables.PREFIX).create(postgres.database());
         this.admin.execute("alter role " + this.user + " nologin");
         createArbiter(this.pool, "never");
         this.admin.execute("alter role " + this.user + " login");

@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
@@ -49,9 +48,9 @@ class DatabasePresetClusterTest {
     void missingTablesFailTheStartAndNameTheScript() {
         assertThatThrownBy(() -> this.cluster.startHub(Worker.class, "processhub.durability.initialize-schema=never"))
             .rootCause()
-            .hasMessageContainingAll("PROCESSHUB_MEMBER", "PROCESSHUB_MESSAGE")
-            .isInstanceOfSatisfying(HubStartException.class,
-                    (ex) -> assertThat(ex.action()).contains("io/processhub/schema/h2/R__processhub.sql"));
+            .hasMessageContainingAll("PROCESSHUB_MEMBER", "PROCESSHUB_MESSAGE",
+                    "io/processhub/schema/h2/R__processhub.sql")
+            .isInstanceOf(HubStartException.class);
     }
 
     @Test
@@ -68,7 +67,7 @@ class DatabasePresetClusterTest {
             }
         };
 
-        assertThat(new ClusterSchema(new LazyConnectionDataSourceProxy(starting), null).awaitDatabase())
+        assertThat(new DatabaseSchema(new LazyConnectionDataSourceProxy(starting), null).awaitDatabase())
             .isEqualTo("jdbc:h2:mem:late");
     }
 
@@ -128,8 +127,7 @@ class DatabasePresetClusterTest {
             ProcessHubTemplate second = old.startHub(Worker.class);
             await().until(() -> first.clusterProblems().get().containsKey("otherCluster"));
             assertThat(output).contains("Another cluster uses the tables", "processhub.preset=database");
-            assertThatThrownBy(() -> old.jdbc().execute("select 1 from PROCESSHUB_MEMBER"))
-                .isInstanceOf(BadSqlGrammarException.class);
+            assertThat(old.jdbc().queryForList("select 1 from PROCESSHUB_MEMBER")).isEmpty();
             old.context(second).close();
             await().until(() -> first.clusterProblems().get().isEmpty());
         }

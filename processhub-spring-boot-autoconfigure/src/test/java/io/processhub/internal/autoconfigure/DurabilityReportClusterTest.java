@@ -146,9 +146,10 @@ class DurabilityReportClusterTest {
     void missingTablesAreReported() {
         this.runner.withPropertyValues(PREFIX + "initialize-schema=never").run((context) -> {
             FailureAnalysis report = report(context);
-            assertThat(report.getDescription()).contains("no table PROCESSHUB_CHILD");
+            assertThat(report.getDescription()).contains("lacks PROCESSHUB_CHILD",
+                    "io/processhub/schema/h2/R__processhub.sql");
             assertThat(report.getAction()).contains("processhub.durability.initialize-schema to always",
-                    "io/processhub/durability/schema-*.sql");
+                    "classpath:io/processhub/flyway/h2");
         });
     }
 
@@ -164,8 +165,7 @@ class DurabilityReportClusterTest {
             .run((context) -> {
                 FailureAnalysis report = report(context);
                 assertThat(report.getDescription())
-                    .startsWith("processhub.durability.store is jdbc, but the DataSource's user is not allowed to"
-                            + " read the tables PROCESSHUB_CHILD and PROCESSHUB_STATE: ");
+                    .startsWith("The DataSource's user is not allowed to read the ProcessHub tables: ");
                 assertThat(report.getAction()).contains("select, insert, update and delete");
             });
     }

@@ -177,7 +177,8 @@ class HubDataSourcesTest {
         store(this.pool, 2, TestApplications.LONG).save(STATE);
 
         assertThat(rows(this.context.getBean("hubDataSource", DataSource.class))).hasSize(1);
-        assertThat(new DurableTables(DurableTables.PREFIX).isMissingFrom(this.pool)).isTrue();
+        assertThat(new DurableTables(DurableTables.PREFIX).findMissing(this.pool)).contains("PROCESSHUB_CHILD",
+                "PROCESSHUB_STATE");
         assertThat(output).doesNotContain(WARNING);
     }
 

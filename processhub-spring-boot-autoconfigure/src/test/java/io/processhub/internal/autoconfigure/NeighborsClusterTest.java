@@ -18,16 +18,14 @@ import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TestDatabase;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
@@ -55,12 +53,8 @@ class NeighborsClusterTest {
             ProcessHubTemplate neighbor = shop.startHub(Counting.class);
             neighbor.entity(Counter.class, "1").add();
 
-            assertThatThrownBy(
-                    () -> billing.startHub(Counting.class, "processhub.durability.initialize-schema=" + variant))
-                .satisfies((failure) -> assertThat(Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                    .filter(HubStartException.class::isInstance)).singleElement()
-                    .satisfies((cause) -> assertThat(((HubStartException) cause).action()).contains("the schema public",
-                            "processhub.durability.table-prefix")));
+            assertNamesThePublicSchema(
+                    () -> billing.startHub(Counting.class, "processhub.durability.initialize-schema=" + variant));
 
             ProcessHubTemplate hub = billing.startHub(Counting.class,
                     "processhub.durability.table-prefix=" + role + ".PROCESSHUB_");
@@ -71,15 +65,22 @@ class NeighborsClusterTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void warningOfTheArbiterNamesTheSchemaOfAnotherApplication(CapturedOutput output) {
-        new DurableTables(DurableTables.PREFIX).createForArbiter(this.database.database());
+    void startupFailureOfTheArbiterNamesTheSchemaOfAnotherApplication() {
+        new DurableTables(DurableTables.PREFIX).create(this.database.database());
         this.database.jdbc().execute("create role billing_arbiter login");
         try (TestApplications billing = new TestApplications()) {
-            billing.start(Counting.class, "spring.datasource.url=" + this.database.url() + "&user=billing_arbiter",
-                    "processhub.partition-tolerance.strategy=database");
-            assertThat(output).contains("the schema public", "processhub.durability.table-prefix");
+            assertNamesThePublicSchema(() -> billing.start(Counting.class,
+                    "spring.datasource.url=" + this.database.url() + "&user=billing_arbiter",
+                    "processhub.partition-tolerance.strategy=database"));
         }
+    }
+
+    private static void assertNamesThePublicSchema(ThrowingCallable startup) {
+        assertThatThrownBy(startup)
+            .satisfies((failure) -> assertThat(Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .filter(HubStartException.class::isInstance)).singleElement()
+                .satisfies((cause) -> assertThat(((HubStartException) cause).action()).contains("the schema public",
+                        "processhub.durability.table-prefix")));
     }
 
     @Test

@@ -239,8 +239,7 @@ class LostLeaseTest {
 
     private JdbcTransactionalStore createStore() {
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
-        tables.createForEntities(this.database);
-        tables.createForTransactions(this.database);
+        tables.create(this.database);
         DataSource delayed = new DelegatingDataSource(this.database) {
 
             @Override
@@ -253,7 +252,7 @@ class LostLeaseTest {
         JdbcTransactionalStore created = new JdbcTransactionalStore(delayed, tables, "hub",
                 new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG, Duration.ofDays(1),
                         InstantSource.system()));
-        assertThat(created.checkInstalled()).isTrue();
+        created.requireSchema();
         return created;
     }
 

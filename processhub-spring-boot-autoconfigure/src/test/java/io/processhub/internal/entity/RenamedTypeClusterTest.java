@@ -187,7 +187,7 @@ class RenamedTypeClusterTest {
     }
 
     private static void storeInternalRows(JdbcTransactionalStore tables, JdbcTemplate jdbc) {
-        assertThat(tables.checkInstalled()).isTrue();
+        tables.requireSchema();
         MessageStore messages = tables.messages();
         StoredMessage discarded = messages
             .listTo(ChildKey.of("@entity/wallet/erased/discarded"), StoredMessage.Status.PENDING, 1)

@@ -55,7 +55,7 @@ class RetentionSweepTest {
     void storedPositionLetsALoneMemberFinishDespiteFrequentRestarts() {
         DataSource database = H2Databases.inMemory();
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
-        tables.createForEntities(database);
+        tables.create(database);
         JdbcEntityStore table = new JdbcEntityStore(database, tables, "hub", TestApplications.LONG);
 
         for (int restart = 0; restart < 4; restart++) {

@@ -1,10 +1,10 @@
 package io.processhub.internal.message;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+
+import javax.sql.DataSource;
 
 import io.processhub.CallOptions;
 import io.processhub.ChildRecord;
@@ -12,6 +12,7 @@ import io.processhub.IdempotencyConflictException;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.H2Databases;
+import io.processhub.support.Schemas;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import io.processhub.support.WebMember;
@@ -19,6 +20,7 @@ import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import stored10.StoredKept;
 import stored4.StoredStates;
 import stored4.StoredStates.WalletApi;
 import stored7.StoredGroups;
@@ -27,7 +29,6 @@ import stored8.StoredFailures;
 import stored9.StoredReplicas;
 import stored9.StoredReplicas.FeedApi;
 
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -35,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Starts a member on the database dumps of c429e318 and later releases. */
+/** Starts a member on the dumps of c429e318 and later releases, after the script. */
 @Tag("upgrades")
 @Tag("messages")
 @Tag("state")
@@ -47,28 +48,25 @@ class ReleasedMessagesClusterTest {
     void statesKeysMessagesAndDeadLettersAreRead() {
         String url = H2Databases.url();
         JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url, "sa", ""));
-        jdbc.execute("runscript from 'classpath:/released/durable-h2-c429e318.sql'");
+        upgrade("c429e318", jdbc.getDataSource());
         assertIntact(url, jdbc, "2026-12-29T11:00:00Z");
     }
 
     @Tag("extended")
     @Test
-    void aBackupOfARunningMemberWithThePresetIsRead() throws IOException {
+    void aBackupOfARunningMemberWithThePresetIsRead() {
         try (TestDatabase server = TestDatabase.postgres()) {
             JdbcTemplate jdbc = server.jdbc();
-            jdbc.execute(new ClassPathResource("released/durable-postgresql-c212cecf.sql")
-                .getContentAsString(StandardCharsets.UTF_8));
+            upgrade("c212cecf", server.database());
             assertIntact(server.url(), jdbc, "2026-12-30T11:00:00Z", "processhub.preset=database");
         }
     }
 
     @Tag("extended")
     @Test
-    void groupsPrioritiesAndPausesAreRead() throws IOException {
+    void groupsPrioritiesAndPausesAreRead() {
         try (TestDatabase server = TestDatabase.postgres()) {
-            server.jdbc()
-                .execute(new ClassPathResource("released/durable-postgresql-1193e669.sql")
-                    .getContentAsString(StandardCharsets.UTF_8));
+            upgrade("1193e669", server.database());
             try (ClusterTestKit kit = TestApplications.kit(StoredGroups.class)
                 .clock(new TestClock(Instant.parse("2027-01-01T11:00:00Z")))
                 .properties("spring.datasource.url=" + server.url(), "processhub.hub-id=stored",
@@ -87,11 +85,9 @@ class ReleasedMessagesClusterTest {
 
     @Tag("extended")
     @Test
-    void lastAttemptsAndTheOrderOfKeyedListsAreRead() throws IOException {
+    void lastAttemptsAndTheOrderOfKeyedListsAreRead() {
         try (TestDatabase server = TestDatabase.postgres()) {
-            server.jdbc()
-                .execute(new ClassPathResource("released/durable-postgresql-3044e2e6.sql")
-                    .getContentAsString(StandardCharsets.UTF_8));
+            upgrade("3044e2e6", server.database());
             try (ClusterTestKit kit = TestApplications.kit(StoredFailures.class)
                 .clock(new TestClock(Instant.parse("2027-01-03T11:00:00Z")))
                 .properties("spring.datasource.url=" + server.url(), "processhub.hub-id=stored",
@@ -118,11 +114,9 @@ class ReleasedMessagesClusterTest {
 
     @Tag("extended")
     @Test
-    void replicasAndDeclaredPausesAreRead() throws IOException {
+    void replicasAndDeclaredPausesAreRead() {
         try (TestDatabase server = TestDatabase.postgres()) {
-            server.jdbc()
-                .execute(new ClassPathResource("released/durable-postgresql-72989c54.sql")
-                    .getContentAsString(StandardCharsets.UTF_8));
+            upgrade("72989c54", server.database());
             try (ClusterTestKit kit = TestApplications.kit(StoredReplicas.class)
                 .properties("spring.datasource.url=" + server.url(), "processhub.hub-id=stored",
                         "processhub.preset=database")
@@ -139,6 +133,35 @@ class ReleasedMessagesClusterTest {
                 assertThat(hub.client(FeedApi.class, "resting Ü").advance(0)).isEqualTo(7);
             }
         }
+    }
+
+    @Tag("extended")
+    @Test
+    void childThatItsSourceHasRemovedKeepsItsState() {
+        try (TestDatabase server = TestDatabase.postgres()) {
+            upgrade("c7e0b2ac", server.database());
+            try (ClusterTestKit kit = TestApplications.kit(StoredKept.class)
+                .properties("spring.datasource.url=" + server.url(), "processhub.hub-id=stored",
+                        "processhub.preset=database", "processhub.sources.keep-removed=3650d")
+                .start(1)) {
+                ProcessHubTemplate hub = kit.hub();
+                StoredKept application = kit.awaitRunning("steady").bean(StoredKept.class);
+                hub.refreshAsync().join();
+                assertThat(hub.client(StoredKept.FeedApi.class, "steady").advance(0)).isEqualTo(41);
+                ChildRecord kept = await().until(() -> hub.find("kept Ü"), Optional::isPresent).orElseThrow();
+                assertThat(kept.isPaused()).isTrue();
+                assertThat(application.started).doesNotContain("kept Ü");
+                application.listed.add("kept Ü");
+                hub.refreshAsync().join();
+                kit.awaitRunning("kept Ü");
+                assertThat(hub.client(StoredKept.FeedApi.class, "kept Ü").advance(0)).isEqualTo(7);
+            }
+        }
+    }
+
+    private static void upgrade(String release, DataSource database) {
+        Schemas.restore(release, database);
+        Schemas.runScript(database);
     }
 
     private static void assertIntact(String url, JdbcTemplate jdbc, String now, String... properties) {

@@ -80,7 +80,7 @@ class DatabaseArbitrationClusterTest {
             .withPropertyValues("processhub.durability.initialize-schema=never")
             .run((context) -> assertThat(context).getFailure()
                 .rootCause()
-                .hasMessageContaining("the database has no table PROCESSHUB_RULING"));
+                .hasMessageContainingAll("PROCESSHUB_RULING", "io/processhub/schema/h2/R__processhub.sql"));
     }
 
 }

@@ -34,7 +34,6 @@ class DurableAlarmIndexTest {
                 Connection backup = DriverManager.getConnection(server.url())) {
             DurableTables tables = new DurableTables(DurableTables.PREFIX);
             tables.create(database);
-            tables.createForTransactions(database);
             backup.setAutoCommit(false);
             backup.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             new JdbcTemplate(new SingleConnectionDataSource(backup, true)).execute("select 1");

@@ -102,7 +102,7 @@ class EntityFencingTest {
             }
         };
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
-        tables.createForEntities(database);
+        tables.create(database);
         StateRows rows = new StateRows(new JdbcEntityStore(database, tables, "hub", TestApplications.LONG), null,
                 new WriteMonitor(Time::nanos), InstantSource.system());
         Function<Stream<StateCommand>, Map<ChildKey, StoredState>> execute = (commands) -> rows

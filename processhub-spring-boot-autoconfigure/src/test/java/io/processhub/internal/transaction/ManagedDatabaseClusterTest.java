@@ -36,6 +36,7 @@ import io.processhub.support.MariaDbServer;
 import io.processhub.support.MySqlServer;
 import io.processhub.support.PgBouncer;
 import io.processhub.support.PostgresServer;
+import io.processhub.support.Schemas;
 import io.processhub.support.TestApplications;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
@@ -52,14 +53,12 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.TransientDataAccessException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -101,7 +100,7 @@ class ManagedDatabaseClusterTest {
                 SingleConnectionDataSource owner = new SingleConnectionDataSource(server.url(), true)) {
             JdbcTemplate jdbc = new JdbcTemplate(owner);
             jdbc.execute("create schema hub; set search_path = hub");
-            createTables(owner, "postgresql");
+            Schemas.runScript(owner);
             jdbc.execute("""
                     drop schema public; create role app login; create schema app authorization app;
                     revoke temporary on database postgres from public;
@@ -220,7 +219,7 @@ class ManagedDatabaseClusterTest {
         try (MariaDbServer server = MariaDbServer.startOrSkip("--lower-case-table-names=1",
                 "--sql-mode=ANSI,NO_BACKSLASH_ESCAPES,ONLY_FULL_GROUP_BY", "--auto-increment-increment=7",
                 "--max-allowed-packet=1M", "--innodb-snapshot-isolation=ON", "--skip-name-resolve")) {
-            String url = restrict(server.url(), "mariadb");
+            String url = restrict(server.url());
             try (AccountCluster cluster = new AccountCluster(url, ARBITER,
                     "spring.datasource.hikari.auto-commit=false")) {
                 exercise(cluster);
@@ -249,7 +248,7 @@ class ManagedDatabaseClusterTest {
         try (MySqlServer server = MySqlServer.startOrSkip()) {
             new JdbcTemplate(new DriverManagerDataSource(server.url()))
                 .execute("set global sql_mode = 'ANSI,NO_BACKSLASH_ESCAPES', global auto_increment_increment = 7");
-            try (AccountCluster cluster = new AccountCluster(restrict(server.url(), "mysql"), ARBITER,
+            try (AccountCluster cluster = new AccountCluster(restrict(server.url()), ARBITER,
                     "spring.datasource.hikari.auto-commit=false")) {
                 exercise(cluster);
             }
@@ -257,9 +256,9 @@ class ManagedDatabaseClusterTest {
     }
 
     /** Create the tables, and return the URL of a user who cannot alter them. */
-    private static String restrict(String url, String vendor) {
+    private static String restrict(String url) {
         DataSource owner = new DriverManagerDataSource(url);
-        createTables(owner, vendor);
+        Schemas.runScript(owner);
         new JdbcTemplate(owner).batchUpdate("drop user if exists ''@localhost", "create user app", GRANTS[1],
                 "grant create on hub.ledger to app");
         return url.replace("user=root", "user=app") + "&useAffectedRows=true";
@@ -464,11 +463,6 @@ class ManagedDatabaseClusterTest {
             first.entity(CounterApi.class, "a").add(1);
             assertThat(second.entity(CounterApi.class, "a").add(1)).isEqualTo(2);
         }
-    }
-
-    private static void createTables(DataSource database, String vendor) {
-        new ResourceDatabasePopulator(new ClassPathResource("io/processhub/schema/" + vendor + "/R__processhub.sql"))
-            .execute(database);
     }
 
     /** Use the registry, states, keys, messages and alarms. */

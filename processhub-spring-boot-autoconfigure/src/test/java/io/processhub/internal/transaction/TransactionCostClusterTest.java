@@ -237,7 +237,7 @@ class TransactionCostClusterTest {
     void epochOfANewRowWaitsForTheStandby() {
         try (PostgresServer own = PostgresServer.startOrSkip()) {
             DurableTables tables = new DurableTables(DurableTables.PREFIX);
-            tables.createForTransactions(own.database());
+            tables.create(own.database());
             JdbcEntityStore store = new JdbcEntityStore(own.database(), tables, "hub", TestApplications.LONG);
             JdbcTemplate jdbc = new JdbcTemplate(own.database());
             jdbc.execute("alter system set synchronous_standby_names = 'absent'");

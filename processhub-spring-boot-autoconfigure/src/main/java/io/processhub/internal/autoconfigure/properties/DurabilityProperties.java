@@ -18,7 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * must be the same on all members.
  *
  * @param store Where to persist children so that they survive a restart of all members.
- * @param initializeSchema When to create missing tables at application startup.
+ * @param initializeSchema When to create or upgrade the tables at application startup.
  * @param tablePrefix Prefix of the table names. May include a database schema.
  * @param timeLimit Maximum time to wait for the database to persist a start or stop
  * before the operation is rejected. Also the timeout of each response to the hub's other
@@ -69,16 +69,16 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
 
     }
 
-    /** When missing tables are created. */
+    /** When the tables are created or upgraded. */
     public enum SchemaInitialization {
 
-        /** Create them only in an embedded database. */
+        /** Run the schema script only in an embedded database. */
         EMBEDDED,
 
-        /** Create them in any database. */
+        /** Run the schema script in any database. */
         ALWAYS,
 
-        /** Never create them. */
+        /** Never run the schema script. */
         NEVER
 
     }

@@ -1,11 +1,13 @@
 package io.processhub.internal.store.jdbc;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -15,6 +17,7 @@ import io.processhub.internal.store.jdbc.dialect.Dialects;
 import io.processhub.internal.store.jdbc.dialect.SqlFailure;
 
 import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.PermissionDeniedDataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
@@ -29,7 +32,8 @@ import org.springframework.jdbc.support.MetaDataAccessException;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Names, creates and checks the tables of the durable store and the arbiter.
+ * Names, creates and checks the hub's tables. They are always created together, by one
+ * script for each vendor.
  *
  * @param prefix the prefix of the table names, optionally qualified with a schema
  */
@@ -38,8 +42,14 @@ public record DurableTables(String prefix) {
     /** The default table prefix. */
     public static final String PREFIX = "PROCESSHUB_";
 
-    /** Enough for a collision on each statement of the longest script. */
-    private static final int MAX_ATTEMPTS = 10;
+    /** Enough for a collision on each statement of a script. */
+    private static final int MAX_ATTEMPTS = 20;
+
+    private static final List<String> TABLES = List.of("CHILD", "STATE", "RULING", "MEMBER", "ENTITY", "KEY",
+            "MESSAGE");
+
+    /** The column that the script adds last to each table of an earlier version. */
+    private static final Map<String, String> ADDED_COLUMNS = Map.of("ENTITY", "written_at", "MESSAGE", "last_attempt");
 
     private static final Pattern NAME = Pattern.compile("([A-Za-z_][A-Za-z0-9_]*\\.)?[A-Za-z_][A-Za-z0-9_]*");
 
@@ -91,80 +101,6 @@ public record DurableTables(String prefix) {
     }
 
     /**
-     * Create the missing tables of the durable store. Several members may call this
-     * method concurrently.
-     * @param database the database in which to create the tables
-     * @throws UnsupportedDatabaseException if the database is not supported
-     * @throws RuntimeException if the database is unreachable or rejects the statements
-     */
-    public void create(DataSource database) {
-        create(database, "schema", List.of(children(), states()));
-    }
-
-    /**
-     * Create the arbiter's table if it is missing. Several members may call this method
-     * concurrently.
-     * @param database the database in which to create the table
-     * @throws UnsupportedDatabaseException if the database is not supported
-     * @throws RuntimeException if the database is unreachable or rejects the statements
-     */
-    public void createForArbiter(DataSource database) {
-        create(database, "arbiter", List.of(arbiterTable()));
-    }
-
-    /**
-     * Create the entity table if it is missing. Only hubs with durable entity types need
-     * it.
-     * @param database the database
-     * @throws UnsupportedDatabaseException if the database is not supported
-     * @throws RuntimeException if the database is unreachable or rejects the script
-     */
-    public void createForEntities(DataSource database) {
-        create(database, "entity", List.of(entityTable()));
-    }
-
-    /**
-     * Create the entity table, and add what transactions and messages need, unless that
-     * exists.
-     * @param database the database
-     * @throws UnsupportedDatabaseException if the database is not supported
-     * @throws RuntimeException if the database is unreachable or rejects the script
-     */
-    public void createForTransactions(DataSource database) {
-        createForEntities(database);
-        Dialect dialect = SchemaCheck.dialectOf(database);
-        String lastColumn = "(select written_at from " + entityTable() + ") migrated";
-        String messages = this.prefix + "MESSAGE";
-        if (dialect.exclusively(populator(dialect, "failure")) != null) {
-            // A table that is created with all its columns needs no exclusive access.
-            create(database, "failure", List.of(messages));
-        }
-        migrate(database, "transaction", List.of(lastColumn, this.prefix + "KEY", messages));
-        migrate(database, "failure", List.of("(select last_attempt from " + messages + ") migrated"));
-    }
-
-    /** Run a script unless its results exist, the first of which is a new column. */
-    private void migrate(DataSource database, String part, List<String> results) {
-        Dialect dialect = SchemaCheck.dialectOf(database);
-        DatabasePopulator exclusive = dialect.exclusively(populator(dialect, part));
-        if (exclusive != null && isMissingFrom(database, results.subList(0, 1))) {
-            DatabasePopulatorUtils.execute(exclusive, database);
-        }
-        else {
-            create(database, part, results);
-        }
-    }
-
-    /**
-     * Return whether the entity table is missing. Fails as {@link #isMissingFrom} does.
-     * @param database the database
-     * @return {@code true} if the table does not exist
-     */
-    public boolean isEntityTableMissingFrom(DataSource database) {
-        return isMissingFrom(database, List.of(entityTable()));
-    }
-
-    /**
      * Return the name of the entity table.
      * @return the table name, including the prefix
      */
@@ -172,53 +108,45 @@ public record DurableTables(String prefix) {
         return this.prefix + "ENTITY";
     }
 
-    private void create(DataSource database, String part, List<String> tables) {
-        Dialect dialect = SchemaCheck.dialectOf(database);
-        // The user may lack the privileges for DDL, which may also lock existing tables.
-        if (!isMissingFrom(database, tables)
-                && (!tables.contains(entityTable()) || SchemaCheck.hasAlarmIndex(database, entityTable()))) {
-            return;
-        }
-        for (int attempt = 1;; attempt++) {
+    /**
+     * Run the script, unless the schema is complete. The user may lack the privileges for
+     * DDL, which may also lock existing tables. Several members may call this method
+     * concurrently.
+     * @throws ScriptException if the database rejects the script
+     * @see #isComplete
+     */
+    public void create(DataSource database) {
+        for (int attempt = 1; !isComplete(database); attempt++) {
             try {
-                DatabasePopulatorUtils.execute(populator(dialect, part), database);
+                DatabasePopulatorUtils.execute(populator(database), database);
                 return;
             }
             catch (ScriptException ex) {
-                // Even "if not exists" can fail if another member creates the same
-                // object concurrently.
-                if (!isMissingFrom(database, tables)) {
-                    return;
-                }
-                // Each further wait for a lock would delay the running members.
-                if (attempt == MAX_ATTEMPTS || SqlFailure.LOCK_TIMEOUT.isCauseOf(ex)) {
+                // Even "if not exists" can fail if another member creates the same object
+                // concurrently. Each further wait for a lock would delay running members.
+                if (attempt == MAX_ATTEMPTS
+                        || Stream.of(SqlFailure.LOCK_TIMEOUT, SqlFailure.TIMEOUT, SqlFailure.FORBIDDEN)
+                            .anyMatch((kind) -> kind.isCauseOf(ex))) {
                     throw ex;
                 }
             }
         }
     }
 
-    private DatabasePopulator populator(Dialect dialect, String part) {
+    private DatabasePopulator populator(DataSource database) {
+        Dialect dialect = SchemaCheck.dialectOf(database);
         DatabasePopulator script = new ResourceDatabasePopulator(
-                new ByteArrayResource(script(dialect.script(part)).getBytes(StandardCharsets.UTF_8)));
-        return (connection) -> {
-            try {
-                script.populate(connection);
-            }
-            catch (ScriptException ex) {
-                dialect.resetAfterFailure(connection, part);
-                throw ex;
-            }
-        };
+                new ByteArrayResource(script(dialect).getBytes(StandardCharsets.UTF_8)));
+        List<String> tables = TABLES.stream().map(this.prefix::concat).toList();
+        return dialect.protect(script, !tables.containsAll(findMissing(database)));
     }
 
-    private String script(String name) {
-        try (InputStream script = DurableTables.class.getResourceAsStream("/io/processhub/durability/" + name)) {
-            if (script == null) {
-                throw new IllegalStateException(name + " was not found in io/processhub/durability");
-            }
+    private String script(Dialect dialect) {
+        try {
             String unqualified = this.prefix.substring(this.prefix.indexOf('.') + 1);
-            return PREFIXED_NAME.matcher(new String(script.readAllBytes(), StandardCharsets.UTF_8))
+            return PREFIXED_NAME
+                .matcher(new ClassPathResource(dialect.script(), DurableTables.class.getClassLoader())
+                    .getContentAsString(StandardCharsets.UTF_8))
                 .replaceAll((found) -> (found.group(1) != null) ? found.group(1) + unqualified : this.prefix);
         }
         catch (IOException ex) {
@@ -227,38 +155,47 @@ public record DurableTables(String prefix) {
     }
 
     /**
-     * Return whether a table of the durable store is missing.
-     * @param database the database to check
-     * @return {@code true} if at least one table is missing
+     * Return whether the database has all tables and columns.
      * @throws UnsupportedDatabaseException if the database is not supported
      * @throws PermissionDeniedDataAccessException if the user lacks read access
      * @throws DataAccessException if the query fails
      * @throws IllegalStateException if the database is unreachable
      */
-    public boolean isMissingFrom(DataSource database) {
-        return isMissingFrom(database, List.of(children(), states()));
-    }
-
-    /**
-     * Return whether the arbiter's table is missing.
-     * @param database the database to check
-     * @return {@code true} if the table is missing
-     * @throws UnsupportedDatabaseException if the database is not supported
-     * @throws PermissionDeniedDataAccessException if the user lacks read access
-     * @throws DataAccessException if the query fails
-     * @throws IllegalStateException if the database is unreachable
-     */
-    public boolean isArbiterMissingFrom(DataSource database) {
-        return isMissingFrom(database, List.of(arbiterTable()));
-    }
-
-    private static boolean isMissingFrom(DataSource database, List<String> tables) {
+    public boolean isComplete(DataSource database) {
         SchemaCheck.dialectOf(database);
-        try {
-            for (String table : tables) {
-                new JdbcTemplate(database).queryForList("select 1 from " + table + " where 1 = 0");
+        return succeeds(database, completenessQuery());
+    }
+
+    /** Return a query without results that fails unless the schema is complete. */
+    String completenessQuery() {
+        return query(String.join(", ", ADDED_COLUMNS.values()), TABLES);
+    }
+
+    /** Return the names of the missing tables and columns, with a query for each. */
+    public List<String> findMissing(DataSource database) {
+        List<String> missing = new ArrayList<>();
+        for (String table : TABLES) {
+            String column = ADDED_COLUMNS.get(table);
+            if (!succeeds(database, query("1", List.of(table)))) {
+                missing.add(this.prefix + table);
             }
-            return false;
+            else if (column != null && !succeeds(database, query(column, List.of(table)))) {
+                missing.add(this.prefix + table + "." + column);
+            }
+        }
+        return missing;
+    }
+
+    private String query(String columns, List<String> tables) {
+        return tables.stream()
+            .map(this.prefix::concat)
+            .collect(Collectors.joining(", ", "select " + columns + " from ", " where 1 = 0"));
+    }
+
+    private static boolean succeeds(DataSource database, String query) {
+        try {
+            new JdbcTemplate(database).queryForList(query);
+            return true;
         }
         catch (DataAccessException ex) {
             if (SqlFailure.FORBIDDEN.isCauseOf(ex)) {
@@ -266,7 +203,7 @@ public record DurableTables(String prefix) {
                         ex);
             }
             if (ex instanceof BadSqlGrammarException) {
-                return true;
+                return false;
             }
             throw ex;
         }
@@ -289,11 +226,7 @@ public record DurableTables(String prefix) {
      * @throws DataAccessException if the deletion fails
      */
     public void deleteEntities(DataSource database, String hubId) {
-        delete(database,
-                Stream.of(entityTable(), this.prefix + "KEY", this.prefix + "MESSAGE")
-                    .filter((table) -> !isMissingFrom(database, List.of(table)))
-                    .toList(),
-                hubId);
+        delete(database, List.of(entityTable(), this.prefix + "KEY", this.prefix + "MESSAGE"), hubId);
     }
 
     /**

@@ -15,28 +15,21 @@ import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.KeyOwners;
-import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
-import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lists the entity table by ranges of its keys, so that every page costs the same.
- *
- * @param migrated whether the table has the columns for the write time and the last error
- */
-record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boolean migrated,
+/** Lists the entity table by ranges of its keys, so that every page costs the same. */
+record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId,
         InstantSource clock) implements EntityCatalog {
 
     /** How many rows of a type are searched for one with content. */
     private static final int SAMPLE = 500;
 
     private Sql select(String content) {
-        return new Sql("select child_key, " + content + ", alarm_at, "
-                + (this.migrated ? "written_at, last_error" : "0, null") + " from " + this.table + " where hub_id = ?",
-                this.hubId);
+        return new Sql("select child_key, " + content + ", alarm_at, written_at, last_error from " + this.table
+                + " where hub_id = ?", this.hubId);
     }
 
     private static Listed read(ResultSet row) throws SQLException {
@@ -93,9 +86,6 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
      */
     @Override
     public List<Listed> listForExpiry(Range range, long writtenBefore) {
-        if (!this.migrated) {
-            throw new NotStoredException(TransactionalStore.NOT_INSTALLED);
-        }
         List<Listed> page = page(range, "null");
         long now = this.clock.millis();
         this.executor.execute((session) -> {
@@ -120,7 +110,7 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
     /** Skips from type to type through the index, with one query each. */
     Set<String> findAllTypes(String root) {
         Set<String> visited = new HashSet<>();
-        ChildKey key = this.migrated ? firstKey(root) : null;
+        ChildKey key = firstKey(root);
         while (key != null && key.value().startsWith(root) && EntityKeys.isEntity(KeyOwners.entityOf(key))) {
             String type = EntityKeys.type(KeyOwners.entityOf(key));
             // A table with the wrong collation could return a type again.
@@ -174,10 +164,8 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
 
     @Override
     public void recordError(ChildKey key, String error) {
-        if (this.migrated) {
-            this.executor.execute(
-                    (session) -> update(session, new Sql("last_error = ?", MessageTable.text(error)), List.of(key)));
-        }
+        this.executor
+            .execute((session) -> update(session, new Sql("last_error = ?", MessageTable.text(error)), List.of(key)));
     }
 
     private int update(SqlSession session, Sql assignment, List<ChildKey> keys) throws SQLException {

@@ -169,7 +169,7 @@ final class JdbcErasureStore implements ErasureStore {
 
     @Override
     public Set<String> findTypes(String root) {
-        return new JdbcEntityCatalog(this.executor, this.entities.name(), this.entities.hubId(), true, this.clock)
+        return new JdbcEntityCatalog(this.executor, this.entities.name(), this.entities.hubId(), this.clock)
             .findAllTypes(root);
     }
 

@@ -63,10 +63,6 @@ final class JdbcMessageStore implements MessageStore {
         this.pauses = new JdbcPauseStore(executor, table, hubId, this.table.kinds().queue(RowKind.PAUSE));
     }
 
-    MessageTable table() {
-        return this.table;
-    }
-
     MessageWriter writer() {
         return this.writer;
     }
@@ -388,7 +384,6 @@ final class JdbcMessageStore implements MessageStore {
     @Override
     public List<Outline> outlineDue(long now, @Nullable Outline after, int limit) {
         return this.executor.execute((session) -> {
-            this.table.checkFormat(session);
             Sql page = (after != null)
                     ? this.table.pageAfter(session, after.message().readyAt(), after.sequence(), limit)
                     : this.table.pageAfter(session,
@@ -412,7 +407,6 @@ final class JdbcMessageStore implements MessageStore {
     @Override
     public List<StoredMessage> refresh(List<StoredMessage> messages) {
         return this.executor.execute((session) -> {
-            this.table.checkFormat(session);
             List<StoredMessage> found = new ArrayList<>();
             for (List<StoredMessage> part : session.split(messages, (_) -> 0)) {
                 found.addAll(MessageTable.query(session,
@@ -430,7 +424,7 @@ final class JdbcMessageStore implements MessageStore {
     /** A row without a lane has its group only in its context. */
     private String selectOutline(String more) {
         return "select seq, slot, id, sender, receiver, sent_at, due_at, attempts, retry_at, poll_queue, "
-                + this.table.noteColumn() + ", case when poll_queue >= '" + Lane.FIRST_LETTER
+                + "last_attempt, case when poll_queue >= '" + Lane.FIRST_LETTER
                 + "' then '' else context end as entries" + more + " from " + this.table.name();
     }
 

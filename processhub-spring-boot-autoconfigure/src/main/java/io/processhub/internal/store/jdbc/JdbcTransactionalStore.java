@@ -74,6 +74,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     private final List<String> tables;
 
+    private final String completenessQuery;
+
     private final DatabaseMatcher matcher;
 
     /** Adds the hub's schema to a statement. Set when the hub has found its tables. */
@@ -106,6 +108,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         this.tables = List.of(this.entities.name(), this.keys.table(), tables.prefix() + "MESSAGE");
         this.erasure = new JdbcErasureStore(SqlExecutor.forBackground(database, settings.timeout()), this.entities,
                 this.keys, tables.prefix() + "MESSAGE", this.messages.cleanup(), settings.clock(), settings.timeout());
+        this.completenessQuery = tables.completenessQuery();
         this.settings = settings;
         this.matcher = new DatabaseMatcher(database, this.executor, settings.timeout());
     }
@@ -116,25 +119,28 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     }
 
     @Override
-    public boolean isInstalled() {
-        return this.qualifier != null;
-    }
-
-    @Override
-    public boolean checkInstalled() {
-        if (!isInstalled()) {
-            this.executor.execute(
-                    (session) -> session.dialect().hasColumn(session, this.tables, "written_at") && locate(session));
+    public void requireSchema() {
+        if (this.qualifier == null) {
+            this.executor.execute(this::locate);
         }
-        return isInstalled();
     }
 
     private boolean locate(SqlSession session) throws SQLException {
+        try {
+            session.exists(new Sql(this.completenessQuery));
+        }
+        catch (SQLException ex) {
+            if (SqlFailure.INACCESSIBLE.matches(ex)) {
+                throw new NotStoredException(
+                        "The ProcessHub tables are incomplete or not readable. Run " + session.dialect().script()
+                                + " from the ProcessHub jar, and check the grants: " + ex.getMessage());
+            }
+            throw ex;
+        }
         String schema = this.entities.name().contains(".") ? ""
                 : session.query(session.dialect().schemaOf(this.entities.name()), (row) -> row.getString(1)).getFirst()
                         + ".";
         this.matcher.identifyHub(session);
-        this.messages.table().checkFormat(session);
         this.qualifier = new ConcurrentLruCache<String, String>(64, (sql) -> qualify(sql, schema))::get;
         return true;
     }
@@ -169,8 +175,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     @Override
     public EntityCatalog catalog() {
-        return new JdbcEntityCatalog(this.executor, this.entities.name(), this.keys.hubId(), isInstalled(),
-                this.settings.clock());
+        return new JdbcEntityCatalog(this.executor, this.entities.name(), this.keys.hubId(), this.settings.clock());
     }
 
     @Override
@@ -370,7 +375,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     @Override
     public ConnectionWatch watch(Connection connection, boolean joined) {
-        return (joined || isInstalled()) ? this.matcher.watch(connection, joined) : ConnectionWatch.NONE;
+        return (joined || this.qualifier != null) ? this.matcher.watch(connection, joined) : ConnectionWatch.NONE;
     }
 
     @Override
@@ -380,6 +385,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     @Override
     public boolean purgeExpired() {
+        requireSchema();
         long now = this.settings.clock().millis();
         if (this.messages.longSnapshot() == null) {
             this.keyFloor.set(Long.MIN_VALUE);

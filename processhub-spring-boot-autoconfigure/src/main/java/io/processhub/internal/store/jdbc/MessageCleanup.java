@@ -9,8 +9,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.RowKind;
 import io.processhub.internal.store.StoredMessage;
@@ -19,12 +17,9 @@ import io.processhub.internal.store.jdbc.MessageTable.RowState;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
 import io.processhub.internal.time.Time;
-import org.slf4j.Logger;
 
 /** Deletes expired and obsolete rows, and the messages of deleted children. */
 final class MessageCleanup {
-
-    private static final Logger log = EscapingLogger.of(MessageCleanup.class);
 
     private static final Size PURGE_SIZE = Size.of("MessageCleanup.PURGE_SIZE", 1000);
 
@@ -34,8 +29,6 @@ final class MessageCleanup {
     private final MessageTable table;
 
     private volatile long namesPurgedAt = Time.nanos();
-
-    private volatile boolean warnedOfUnindexed;
 
     MessageCleanup(MessageTable table) {
         this.table = table;
@@ -53,7 +46,7 @@ final class MessageCleanup {
                     " union all ", (child) -> List.of(this.table.inbox(child.getKey()), child.getValue().value()));
             for (Status status : List.of(Status.DEAD, Status.COMPENSATED)) {
                 own.add(" union all select slot, receiver, sender from ")
-                    .add(this.table.failedTo(session, part.stream().map(Map.Entry::getKey).toList(), status))
+                    .add(this.table.failedTo(part.stream().map(Map.Entry::getKey).toList(), status))
                     .add(" and sender = receiver");
             }
             // The columns' collation may ignore the case.
@@ -67,22 +60,6 @@ final class MessageCleanup {
         }
         for (List<String> part : session.split(slots, (_) -> 0)) {
             session.update(this.table.delete(session, part));
-        }
-        if (!this.table.isUpgraded() && !this.warnedOfUnindexed
-                && children.stream().map(Map.Entry::getKey).anyMatch(EntityKeys::isEntity)) {
-            warnOfUnindexed(session);
-        }
-    }
-
-    private void warnOfUnindexed(SqlSession session) throws SQLException {
-        String beyond = "(select 1 from " + this.table.name() + " where queue = ? order by queue, ready_at"
-                + session.dialect().rowAfter(MessageTable.MAX_UNINDEXED) + ")";
-        if (session.exists(new Sql(beyond + " union all " + beyond, this.table.queue(Status.DEAD),
-                this.table.queue(Status.COMPENSATED)))) {
-            this.warnedOfUnindexed = true;
-            log.warn(
-                    "The deletion of an entity may have left its failed messages, because only the hub's latest {} dead and compensated ones are searched. Run failure-*.sql (on MySQL and MariaDB, failure-mysql-v2.sql) from io/processhub/durability in the ProcessHub jar, or use erase. This warning is not repeated.",
-                    MessageTable.MAX_UNINDEXED);
         }
     }
 

@@ -72,7 +72,7 @@ final class MessageListings {
         long[] position = (after != null) ? Stream.of(after.split("-", 2)).mapToLong(Long::parseLong).toArray()
                 : new long[] { Long.MIN_VALUE, 0 };
         return this.executor.execute((session) -> {
-            String from = selectWithNote(session);
+            String from = selectWithNote();
             Sql sql = new Sql(from + " where queue = ?", this.table.queue(status))
                 .add(this.table.pageAfter(session, position[0], position[1], limit));
             if (status == Status.PENDING) {
@@ -97,7 +97,7 @@ final class MessageListings {
     }
 
     private List<StoredMessage> listPending(SqlSession session, ChildKey receiver, int limit) throws SQLException {
-        String from = selectWithNote(session);
+        String from = selectWithNote();
         List<StoredMessage> waiting = MessageTable.query(session,
                 new Sql(from + " where inbox = ? order by inbox, due_at, seq" + session.dialect().limit(limit),
                         this.table.inbox(receiver)),
@@ -115,9 +115,9 @@ final class MessageListings {
 
     private List<StoredMessage> listFailed(SqlSession session, ChildKey receiver, Status status, int limit)
             throws SQLException {
-        String from = selectWithNote(session);
+        String from = selectWithNote();
         List<String> slots = MessageTable.query(session,
-                new Sql("select slot from ").add(this.table.failedTo(session, List.of(receiver), status))
+                new Sql("select slot from ").add(this.table.failedTo(List.of(receiver), status))
                     .add(" order by ready_at desc" + session.dialect().limit(limit)),
                 (row) -> row.getString(1));
         List<StoredMessage> found = new ArrayList<>();
@@ -134,9 +134,8 @@ final class MessageListings {
         return found;
     }
 
-    private String selectWithNote(SqlSession session) throws SQLException {
-        this.table.checkFormat(session);
-        return this.table.select().replace(" from ", ", " + this.table.noteColumn() + " from ");
+    private String selectWithNote() {
+        return this.table.select().replace(" from ", ", last_attempt from ");
     }
 
     private static StoredMessage readWithNote(ResultSet row) throws SQLException {
@@ -162,11 +161,6 @@ final class MessageListings {
 
     Backlog backlog(long now) {
         return this.executor.execute((session) -> {
-            // After an upgrade, only lists and the survey of waiting messages check
-            // again.
-            if (!this.table.isUpgraded()) {
-                this.table.checkFormat(session);
-            }
             String oldest = "(select ready_at from " + this.table.name()
                     + " where queue = ? and ready_at between ? and ? order by queue, ready_at"
                     + session.dialect().limit(Backlog.MAX_COUNT) + ")";

@@ -3,7 +3,6 @@ package io.processhub.internal.store.jdbc;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,6 @@ import io.processhub.internal.store.StoredMessage.Status;
 import io.processhub.internal.store.jdbc.dialect.InboxQueries;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
-import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,15 +41,6 @@ final class MessageTable {
             "context", "sent_at", "due_at", "status", "attempts", "last_error", "hub_id", "queue", "ready_at", "inbox",
             "poll_at", "retry_inbox", "retry_at", "poll_queue");
 
-    /**
-     * How many failed messages of each status are searched without their index. Every
-     * deletion searches within its commit, so an unlimited search would make all of them
-     * time out once the hub has enough dead letters.
-     */
-    static final int MAX_UNINDEXED = 1000;
-
-    private static final Duration FORMAT_CHECK = Duration.ofSeconds(30);
-
     private final String name;
 
     private final String hubId;
@@ -62,11 +51,6 @@ final class MessageTable {
 
     /** Created by the first query, which reveals the dialect. */
     private final AtomicReference<@Nullable InboxQueries> queries = new AtomicReference<>();
-
-    /** Whether the table has the column and the index of {@code failure-*.sql}. */
-    private volatile boolean upgraded;
-
-    private volatile long nextFormatCheck = Time.nanos();
 
     record RowState(String slot, String id, String status) {
 
@@ -118,10 +102,6 @@ final class MessageTable {
         return this.kinds;
     }
 
-    boolean isUpgraded() {
-        return this.upgraded;
-    }
-
     String inbox(ChildKey receiver) {
         return TextDigest.hex(this.hubId, receiver.value());
     }
@@ -138,21 +118,6 @@ final class MessageTable {
     @Nullable LongSnapshot longSnapshot() {
         InboxQueries known = this.queries.get();
         return (known != null) ? known.longSnapshot() : null;
-    }
-
-    /**
-     * Notice an upgrade of the table, or a restore that has undone one. The session must
-     * be outside a transaction.
-     */
-    void checkFormat(SqlSession session) throws SQLException {
-        if (Time.hasPassed(this.nextFormatCheck)) {
-            this.upgraded = session.dialect().hasColumn(session, List.of(this.name), "last_attempt");
-            this.nextFormatCheck = Time.after(FORMAT_CHECK);
-        }
-    }
-
-    String noteColumn() {
-        return this.upgraded ? "last_attempt" : "null as last_attempt";
     }
 
     List<Object> values(StoredMessage message) {
@@ -197,13 +162,9 @@ final class MessageTable {
     }
 
     /** Return a table and a condition. A partial index needs the status as a literal. */
-    Sql failedTo(SqlSession session, List<ChildKey> receivers, Status status) {
-        Sql rows = this.upgraded
-                ? new Sql(this.name + " where hub_id = ? and status = '" + status + "' and ", this.hubId)
-                : new Sql("(select slot, receiver, sender, ready_at from " + this.name
-                        + " where queue = ? order by queue desc, ready_at desc" + session.dialect().limit(MAX_UNINDEXED)
-                        + ") latest where ", queue(status));
-        return rows.in("receiver", receivers.stream().map(ChildKey::value).toList());
+    Sql failedTo(List<ChildKey> receivers, Status status) {
+        return new Sql(this.name + " where hub_id = ? and status = '" + status + "' and ", this.hubId).in("receiver",
+                receivers.stream().map(ChildKey::value).toList());
     }
 
     /**

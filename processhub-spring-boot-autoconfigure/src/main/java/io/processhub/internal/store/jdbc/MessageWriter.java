@@ -157,7 +157,7 @@ final class MessageWriter {
             Sql update = new Sql(
                     "update " + session.dialect().byPrimaryKey(this.table.name()) + " set poll_queue = null, ")
                 .add(assign("last_error", part, (message) -> MessageTable.text(message.error())));
-            if (this.table.isUpgraded() && part.stream().anyMatch((message) -> message.note() != null)) {
+            if (part.stream().anyMatch((message) -> message.note() != null)) {
                 update.add(", ").add(assign("last_attempt", part, (message) -> MessageTable.text(message.note())));
             }
             session.update(update.add(" where concat(status, '') = 'DEAD' and ")
@@ -270,7 +270,7 @@ final class MessageWriter {
 
     private void insert(SqlSession session, Collection<StoredMessage> messages) throws SQLException {
         for (List<StoredMessage> part : session.split(messages, StoredMessage::size)) {
-            boolean noted = this.table.isUpgraded() && part.stream().anyMatch((message) -> message.note() != null);
+            boolean noted = part.stream().anyMatch((message) -> message.note() != null);
             Sql upsert = session.dialect()
                 .upsert(this.table.name(), noted ? COLUMNS_AND_NOTE : MessageTable.COLUMNS,
                         part.stream()
@@ -348,14 +348,10 @@ final class MessageWriter {
     }
 
     void retryAt(StoredMessage message, long time, int attempts, String error) {
-        Sql update = new Sql(
-                "update " + this.table.name()
-                        + " set retry_inbox = ?, retry_at = ?, poll_at = ?, attempts = ?, last_error = ?",
+        Sql update = new Sql("update " + this.table.name()
+                + " set retry_inbox = ?, retry_at = ?, poll_at = ?, attempts = ?, last_error = ?, last_attempt = ?",
                 this.table.inbox(message.receiver()), time, Lane.position(time, message.id()), attempts,
-                MessageTable.text(error));
-        if (this.table.isUpgraded()) {
-            update.add(", last_attempt = ?", MessageTable.text(message.note()));
-        }
+                MessageTable.text(error), MessageTable.text(message.note()));
         Sql record = new Sql("").add(update)
             .add(" where slot = ? and id = ?", message.slot(), message.id())
             .add(this.table.kinds().andInInbox());
@@ -381,11 +377,9 @@ final class MessageWriter {
     }
 
     void updateNote(StoredMessage deadLetter) {
-        if (this.table.isUpgraded()) {
-            this.executor.execute((session) -> session
-                .update(new Sql("update " + this.table.name() + " set last_attempt = ? where slot = ? and id = ?",
-                        MessageTable.text(deadLetter.note()), deadLetter.slot(), deadLetter.id())));
-        }
+        this.executor.execute((session) -> session
+            .update(new Sql("update " + this.table.name() + " set last_attempt = ? where slot = ? and id = ?",
+                    MessageTable.text(deadLetter.note()), deadLetter.slot(), deadLetter.id())));
     }
 
     List<StoredMessage> confirmDead(List<StoredMessage> deadLetters) {

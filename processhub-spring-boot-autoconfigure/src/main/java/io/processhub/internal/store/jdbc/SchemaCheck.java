@@ -85,16 +85,12 @@ public final class SchemaCheck {
 
     /** Log a warning if the entity table has no index for finding due alarms. */
     public static void reportAlarmIndex(DataSource database, String table) {
-        if (!hasAlarmIndex(database, table)) {
+        if (dialectOf(database).findAlarmIndexes(new JdbcTemplate(database), table).isEmpty()) {
             log.warn(
                     "The table {} has no index on alarm_at, so each poll for due alarms reads all entities."
                             + " Create it with: {} {}_ALARM on {} (hub_id, alarm_at);",
                     table, dialectOf(database).createIndex(), StringUtils.unqualify(table), table);
         }
-    }
-
-    public static boolean hasAlarmIndex(DataSource database, String table) {
-        return !dialectOf(database).findAlarmIndexes(new JdbcTemplate(database), table).isEmpty();
     }
 
 }

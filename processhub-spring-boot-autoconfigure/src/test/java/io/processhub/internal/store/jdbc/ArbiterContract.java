@@ -59,9 +59,8 @@ abstract class ArbiterContract {
     @BeforeEach
     void prepare() {
         this.database = database();
-        assertThat(TABLES.isArbiterMissingFrom(this.database)).isIn(true, false);
-        TABLES.createForArbiter(this.database);
-        assertThat(TABLES.isArbiterMissingFrom(this.database)).isFalse();
+        TABLES.create(this.database);
+        assertThat(TABLES.isComplete(this.database)).isTrue();
         this.one = new JdbcArbiter(this.database, PrimaryServer.of(this.database), TABLES, this.hub, TIMEOUT, false);
         this.other = new JdbcArbiter(this.database, PrimaryServer.of(this.database), TABLES, this.hub, TIMEOUT, false);
     }

@@ -129,7 +129,6 @@ abstract class BusyDatabaseContract {
     @ValueSource(strings = { "state", "entity", "registry" })
     void frozenMemberLeavesNoLastingLock(String store) throws Exception {
         TABLES.create(database());
-        TABLES.createForEntities(database());
         List<AutoCloseable> open = new ArrayList<>();
         List<String> keys = new ArrayList<>();
         try {

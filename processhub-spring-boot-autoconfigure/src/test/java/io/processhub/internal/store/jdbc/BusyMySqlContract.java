@@ -7,12 +7,11 @@ import java.util.regex.Pattern;
 import io.processhub.ChildKey;
 import io.processhub.internal.store.jdbc.Notes.NoteApi;
 import io.processhub.runtime.StoredState;
+import io.processhub.support.Schemas;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.core.io.ClassPathResource;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,18 +21,15 @@ abstract class BusyMySqlContract extends BusyDatabaseContract {
 
     private static final List<String> IDS = List.of("aB3x", "Ab3X", "aB3x ", "äB3x");
 
-    /** Run the scripts as {@code spring.sql.init} does, which strips comments. */
-    void runScripts() {
-        for (String script : List.of("schema", "entity", "arbiter")) {
-            new ResourceDatabasePopulator(new ClassPathResource("io/processhub/durability/" + script + "-mysql.sql"))
-                .execute(database());
-        }
+    /** Run the script as {@code spring.sql.init} does, which strips comments. */
+    void runScript() {
+        Schemas.runScript(database());
     }
 
     @Test
-    void scriptsRunBySpringKeepSimilarIdsApart() {
-        runScripts();
-        runScripts();
+    void scriptRunBySpringKeepsSimilarIdsApart() {
+        runScript();
+        runScript();
 
         assertIdsHaveSeparateRows();
     }
@@ -47,7 +43,7 @@ abstract class BusyMySqlContract extends BusyDatabaseContract {
 
     @Test
     void wrongCollationLosesNoDataAndTheLoggedStatementsRepairIt(CapturedOutput output) {
-        runScripts();
+        runScript();
         for (String table : List.of("CHILD", "STATE", "ENTITY")) {
             jdbc().execute(
                     "alter table PROCESSHUB_" + table + " convert to character set utf8mb4 collate utf8mb4_general_ci");

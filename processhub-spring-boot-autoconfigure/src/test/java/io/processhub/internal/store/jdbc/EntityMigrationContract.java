@@ -13,16 +13,15 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.store.jdbc.Notes.NoteApi;
 import io.processhub.support.H2Databases;
+import io.processhub.support.Schemas;
 import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Import;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -36,7 +35,7 @@ abstract class EntityMigrationContract {
     abstract DataSource database();
 
     @Test
-    void releasedDatabaseNeedsTheEntityScriptOnlyForDurableEntities() {
+    void releasedDatabaseFailsStartupAndOpensAfterTheScript() {
         // The wrapper prevents the application from closing the pool.
         DataSource database = new DelegatingDataSource(database());
         installRelease(database);
@@ -45,13 +44,12 @@ abstract class EntityMigrationContract {
             .withPropertyValues(new TestCluster().properties("processhub.hub-id=uptime-monitor",
                     "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=never",
                     "processhub.durability.cluster-settle=100ms"));
-        released.run((context) -> assertChildrenAreIntact(context.getBean(ProcessHubTemplate.class)));
-        ApplicationContextRunner withEntities = released.withUserConfiguration(Entities.class);
-        withEntities.run((context) -> assertThat(context).getFailure()
+        released.run((context) -> assertThat(context).getFailure()
             .rootCause()
             .isInstanceOf(HubStartException.class)
-            .hasMessageContaining("has durable entities, but the database has no table PROCESSHUB_ENTITY"));
-        runScript(database, "entity");
+            .hasMessageContainingAll("PROCESSHUB_ENTITY", Schemas.script(database)));
+        Schemas.runScript(database);
+        ApplicationContextRunner withEntities = released.withUserConfiguration(Entities.class);
         withEntities.run((context) -> {
             ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
             assertChildrenAreIntact(hub);
@@ -61,12 +59,13 @@ abstract class EntityMigrationContract {
         });
     }
 
-    /** The schema scripts have not changed since the release, whose dump is of H2. */
+    /** The tables of children and their states have not changed since the release. */
     private static void installRelease(DataSource database) {
         restore("244d26c", database, DurableTables.PREFIX, List.of("CHILD", "STATE"), () -> {
-            new JdbcTemplate(database)
-                .execute("drop table if exists PROCESSHUB_CHILD, PROCESSHUB_STATE, PROCESSHUB_ENTITY");
-            runScript(database, "schema");
+            JdbcTemplate jdbc = new JdbcTemplate(database);
+            jdbc.execute("drop table if exists PROCESSHUB_CHILD, PROCESSHUB_STATE");
+            Schemas.runScript(database);
+            jdbc.execute("drop table PROCESSHUB_MEMBER, PROCESSHUB_ENTITY, PROCESSHUB_KEY, PROCESSHUB_MESSAGE");
         });
     }
 
@@ -84,14 +83,6 @@ abstract class EntityMigrationContract {
                         + String.join(", ", row.keySet()) + ") values (?" + ", ?".repeat(row.size() - 1) + ")",
                         row.values().toArray())));
         }
-    }
-
-    /** Run a script as an operator would, including the comments that MySQL executes. */
-    private static void runScript(DataSource database, String part) {
-        ResourceDatabasePopulator script = new ResourceDatabasePopulator(
-                new ClassPathResource("io/processhub/durability/" + SchemaCheck.dialectOf(database).script(part)));
-        script.setBlockCommentStartDelimiter("/*-");
-        script.execute(database);
     }
 
     private static void assertChildrenAreIntact(ProcessHubTemplate hub) {

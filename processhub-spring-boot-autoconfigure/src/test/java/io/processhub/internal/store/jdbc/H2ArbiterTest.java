@@ -62,7 +62,7 @@ class H2ArbiterTest extends ArbiterContract {
     @Test
     void requestsDuringOutageDoNotLeakConnections() {
         DataSource database = database();
-        TABLES.createForArbiter(database);
+        TABLES.create(database);
         UnavailableDataSource away = new UnavailableDataSource(database);
         JdbcArbiter arbiter = new JdbcArbiter(away, PrimaryServer.of(away), TABLES, "hub", Duration.ofMillis(20),
                 false);
@@ -79,7 +79,7 @@ class H2ArbiterTest extends ArbiterContract {
     @Test
     void firstRequestAfterADatabaseRestartSucceeds() {
         DataSource database = database();
-        TABLES.createForArbiter(database);
+        TABLES.create(database);
         JdbcArbiter arbiter = new JdbcArbiter(database, PrimaryServer.of(database), TABLES, "hub",
                 TestApplications.LONG, false);
         assertThat(arbiter.ask(READ)).succeedsWithin(TestApplications.LONG);

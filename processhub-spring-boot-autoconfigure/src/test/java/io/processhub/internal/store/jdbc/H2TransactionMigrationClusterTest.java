@@ -8,14 +8,13 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.support.H2Databases;
+import io.processhub.support.Schemas;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import stored.Stored;
-
-import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -40,17 +39,13 @@ class H2TransactionMigrationClusterTest extends TransactionMigrationContract {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = { "Handover State Handover", "script Handover State Handover State", "script State",
-            "State script State Handover" })
+    @ValueSource(strings = { "Handover State Handover State", "State Handover", "State" })
     void statesKeysAndAlarmSurviveEachDeployment(String sequence) {
         installRelease(DurableTables.PREFIX);
+        migrate();
         Iterator<String> steps = List.of(sequence.split(" ")).iterator();
         while (steps.hasNext()) {
             String step = steps.next();
-            if (step.equals("script")) {
-                migrate();
-                continue;
-            }
             run(step.equals("State") ? Stored.WithState.class : Stored.WithHandover.class, (hub) -> {
                 if (!steps.hasNext()) {
                     assertAlarmFires(hub.entity(Stored.WalletApi.class, "alarmed"));
@@ -62,7 +57,8 @@ class H2TransactionMigrationClusterTest extends TransactionMigrationContract {
     /** The dump has its schedule in the entity table. */
     @Test
     void theSameDataOfE946f6d5IsRead() {
-        new JdbcTemplate(this.database).execute("runscript from 'classpath:/released/durable-h2-e946f6d5.sql'");
+        Schemas.restore("e946f6d5", this.database);
+        Schemas.runScript(this.database);
         this.clock.advance(Duration.ofDays(4));
         run(Stored.WithHandover.class, (hub) -> assertAlarmFires(hub.entity(Stored.WalletApi.class, "alarmed")));
     }

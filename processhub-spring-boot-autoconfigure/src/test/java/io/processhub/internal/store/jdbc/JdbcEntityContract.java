@@ -65,7 +65,7 @@ abstract class JdbcEntityContract extends EntityStoreContract {
     @BeforeEach
     void createTable() {
         this.database = database();
-        TABLES.createForEntities(this.database);
+        TABLES.create(this.database);
         new JdbcTemplate(this.database).update("delete from PROCESSHUB_ENTITY");
     }
 
@@ -165,13 +165,13 @@ abstract class JdbcEntityContract extends EntityStoreContract {
         JdbcTemplate jdbc = new JdbcTemplate(this.database);
         jdbc.execute("create schema if not exists hubs");
         DurableTables tables = new DurableTables("hubs.PH_PROCESSHUB_");
-        assertThat(tables.isEntityTableMissingFrom(this.database)).isTrue();
-        Runnable create = () -> tables.createForEntities(this.database);
+        assertThat(tables.isComplete(this.database)).isFalse();
+        Runnable create = () -> tables.create(this.database);
         Race.run(create, create, create);
         store(tables, "hub").update(KEY, (_, _) -> DUE);
         assertThat(due(store(tables, "hub"))).hasSize(1);
         assertThat(due(store())).isEmpty();
-        // Creation tolerates a failed script if the table exists, so check the index too.
+        // Creation tolerates a failed script if the tables exist, so check the index too.
         assertThat(jdbc.execute(JdbcEntityContract::indexedColumns)).contains("alarm_at");
         jdbc.execute("drop table hubs.PH_PROCESSHUB_ENTITY");
     }
@@ -212,11 +212,10 @@ abstract class JdbcEntityContract extends EntityStoreContract {
 
     @Test
     void typesAreFoundIfTheyHaveContentInThisHub() {
-        TABLES.createForTransactions(this.database);
         Duration timeout = Duration.ofMinutes(2);
         JdbcTransactionalStore transactions = new JdbcTransactionalStore(this.database, TABLES, "hub",
                 new JdbcTransactionalStore.Settings(timeout, timeout, timeout, InstantSource.fixed(Instant.EPOCH)));
-        assertThat(transactions.checkInstalled()).isTrue();
+        transactions.requireSchema();
         Entry stored = new Entry(1, 1, new byte[1], null);
         put("hub", stored, Stream.of("@child/1/a", "@entity/a/1", "@entity/a-b/1", "@entity/a0/1", "@entity/A/1",
                 "@entity/ä/x/1", "@entity/defined/1", "@entity/shared/z", "@schedule/a"));
@@ -234,7 +233,6 @@ abstract class JdbcEntityContract extends EntityStoreContract {
 
     @Test
     void idempotencyKeyIsStoredExactlyIfItsRowIsWritten() {
-        TABLES.createForTransactions(this.database);
         Duration timeout = Duration.ofMinutes(2);
         JdbcTransactionalStore transactions = new JdbcTransactionalStore(this.database, TABLES, "hub",
                 new JdbcTransactionalStore.Settings(timeout, timeout, timeout, InstantSource.fixed(Instant.EPOCH)));

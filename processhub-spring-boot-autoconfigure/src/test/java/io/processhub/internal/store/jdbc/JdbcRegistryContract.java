@@ -123,7 +123,7 @@ abstract class JdbcRegistryContract extends RegistryStoreContract {
     @Test
     void membersThatStartTogetherMayAllCreateTheTables() throws Exception {
         new JdbcTemplate(this.database).execute("drop table PROCESSHUB_CHILD");
-        assertThat(TABLES.isMissingFrom(this.database)).isTrue();
+        assertThat(TABLES.isComplete(this.database)).isFalse();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Callable<Void>> members = IntStream.range(0, 5).<Callable<Void>>mapToObj((i) -> () -> {
                 TABLES.create(this.database);
@@ -133,7 +133,7 @@ abstract class JdbcRegistryContract extends RegistryStoreContract {
                 member.get();
             }
         }
-        assertThat(TABLES.isMissingFrom(this.database)).isFalse();
+        assertThat(TABLES.isComplete(this.database)).isTrue();
     }
 
     @Test

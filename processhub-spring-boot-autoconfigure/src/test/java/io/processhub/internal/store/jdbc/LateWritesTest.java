@@ -90,8 +90,7 @@ class LateWritesTest {
 
     private void install(DataSource database) {
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
-        tables.createForEntities(database);
-        tables.createForTransactions(database);
+        tables.create(database);
         this.jdbc = new JdbcTemplate(database);
         openStore(database);
     }
@@ -100,7 +99,7 @@ class LateWritesTest {
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
         this.store = new JdbcTransactionalStore(database, tables, "hub", new JdbcTransactionalStore.Settings(
                 TestApplications.LONG, TestApplications.LONG, Duration.ofDays(1), InstantSource.system()));
-        assertThat(this.store.checkInstalled()).isTrue();
+        this.store.requireSchema();
     }
 
     private void verify(DataSource database) {

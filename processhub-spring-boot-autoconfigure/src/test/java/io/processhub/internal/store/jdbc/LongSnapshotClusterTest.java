@@ -174,7 +174,7 @@ class LongSnapshotClusterTest {
         try (TestDatabase server = TestDatabase.postgres();
                 Connection backup = DriverManager.getConnection(server.url())) {
             DurableTables tables = new DurableTables(DurableTables.PREFIX);
-            tables.createForTransactions(server.database());
+            tables.create(server.database());
             JdbcTransactionalStore.Settings settings = new JdbcTransactionalStore.Settings(TestApplications.LONG,
                     TestApplications.LONG, Duration.ofDays(1), InstantSource.system());
             JdbcTransactionalStore holder = new JdbcTransactionalStore(server.database(), tables, "hub", settings);
@@ -249,7 +249,7 @@ class LongSnapshotClusterTest {
                 SingleConnectionDataSource database = new SingleConnectionDataSource(server.url(), true);
                 Connection backup = DriverManager.getConnection(server.url())) {
             DurableTables tables = new DurableTables(DurableTables.PREFIX);
-            tables.createForTransactions(database);
+            tables.create(database);
             JdbcTransactionalStore store = new JdbcTransactionalStore(database, tables, "hub",
                     new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG,
                             Duration.ofDays(1), InstantSource.system()));
@@ -280,7 +280,7 @@ class LongSnapshotClusterTest {
         try (TestDatabase server = TestDatabase.postgres();
                 Connection report = DriverManager.getConnection(server.url())) {
             DurableTables tables = new DurableTables(DurableTables.PREFIX);
-            tables.createForTransactions(server.database());
+            tables.create(server.database());
             JdbcTransactionalStore store = new JdbcTransactionalStore(server.database(), tables, "hub",
                     new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG,
                             Duration.ofDays(1), InstantSource.system()));
@@ -311,7 +311,7 @@ class LongSnapshotClusterTest {
                 SingleConnectionDataSource database = new SingleConnectionDataSource(server.url(), true);
                 Connection backup = DriverManager.getConnection(server.url())) {
             DurableTables tables = new DurableTables(DurableTables.PREFIX);
-            tables.createForTransactions(database);
+            tables.create(database);
             JdbcTransactionalStore store = new JdbcTransactionalStore(database, tables, "hub",
                     new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG,
                             Duration.ofDays(1), InstantSource.system()));
@@ -363,7 +363,7 @@ class LongSnapshotClusterTest {
                 Connection writer = DriverManager.getConnection(server.url());
                 Connection later = DriverManager.getConnection(server.url())) {
             DurableTables tables = new DurableTables(DurableTables.PREFIX);
-            tables.createForTransactions(server.database());
+            tables.create(server.database());
             MessageStore store = new JdbcTransactionalStore(server.database(), tables, "hub",
                     new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG,
                             Duration.ofDays(1), InstantSource.system()))

@@ -147,7 +147,7 @@ class MariaDbTest {
 
         @Test
         void writeOfAnEntityCreatesNoTemporaryTableOnDisk() {
-            runScripts();
+            runScript();
             String status = "show global status like 'Created_tmp_disk_tables'";
             write("entity", database(), "a", 1, TestApplications.LONG);
             Map<String, Object> before = jdbc().queryForMap(status);

@@ -98,7 +98,6 @@ class MillionRowsTest {
         try (SingleConnectionDataSource database = new SingleConnectionDataSource(url, true)) {
             JdbcTemplate jdbc = new JdbcTemplate(database);
             TABLES.create(database);
-            TABLES.createForTransactions(database);
             if (SchemaCheck.dialectOf(database).product().equals("PostgreSQL")) {
                 // The reads of autovacuum would be counted too.
                 Stream.of("ENTITY", "STATE", "CHILD", "KEY", "MESSAGE")
@@ -186,7 +185,7 @@ class MillionRowsTest {
         TransactionalStore store = new JdbcTransactionalStore(database, TABLES, "hub",
                 new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG, Duration.ofDays(1),
                         InstantSource.system()));
-        assertThat(store.checkInstalled()).isTrue();
+        store.requireSchema();
         operations.put("list the first page", () -> store.catalog().list(new EntityCatalog.Range("k", "", 100)));
         operations.put("list the last page", () -> store.catalog().list(new EntityCatalog.Range("k", "k1999899", 100)));
         operations.put("find the types", () -> store.catalog().findTypes((_) -> true));

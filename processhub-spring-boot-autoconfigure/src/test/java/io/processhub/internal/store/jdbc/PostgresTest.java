@@ -64,7 +64,7 @@ class PostgresTest {
         database.setUrl(postgres.url());
         database.setUser("stranger");
         assertThatExceptionOfType(PermissionDeniedDataAccessException.class)
-            .isThrownBy(() -> tables.isMissingFrom(database))
+            .isThrownBy(() -> tables.isComplete(database))
             .withMessageContaining("permission denied for table guarded_child");
     }
 
@@ -171,7 +171,7 @@ class PostgresTest {
          */
         @Test
         void readOnlySessionsServeReadsAndAreReplaced() {
-            TABLES.createForEntities(database());
+            TABLES.create(database());
             jdbc().execute(
                     "create role demoted superuser login; alter role demoted set default_transaction_read_only = on");
             DataSource driver = new DriverManagerDataSource(url().replace("user=test", "user=demoted"));
@@ -193,11 +193,7 @@ class PostgresTest {
 
         @Test
         void currentSchemaIsNotLockedAtStartup() throws SQLException {
-            Runnable create = () -> {
-                TABLES.create(database());
-                TABLES.createForEntities(database());
-                TABLES.createForArbiter(database());
-            };
+            Runnable create = () -> TABLES.create(database());
             create.run();
             try (Connection vacuum = database().getConnection(); Statement statement = vacuum.createStatement()) {
                 vacuum.setAutoCommit(false);
@@ -211,7 +207,6 @@ class PostgresTest {
         @Test
         void concurrentWritesSucceedIfTheDefaultIsolationIsSerializable() {
             TABLES.create(database());
-            TABLES.createForEntities(database());
             try (HikariDataSource pool = new HikariDataSource()) {
                 pool.setJdbcUrl(url() + SERIALIZABLE);
                 pool.setAutoCommit(false);
@@ -258,7 +253,7 @@ class PostgresTest {
     void arbitersConfirmConcurrentlyIfTheDefaultIsolationIsSerializable() {
         DataSource database = new DriverManagerDataSource(postgres.url() + SERIALIZABLE);
         DurableTables tables = new DurableTables("SERIAL_");
-        tables.createForArbiter(database);
+        tables.create(database);
         new JdbcTemplate(database).update("insert into SERIAL_RULING values ('hub', 1, '', 0, 1, 0)");
         Runnable member = () -> {
             JdbcArbiter arbiter = new JdbcArbiter(database, PrimaryServer.of(database), tables, "hub",

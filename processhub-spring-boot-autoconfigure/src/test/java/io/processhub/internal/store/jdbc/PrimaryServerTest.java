@@ -263,7 +263,7 @@ class PrimaryServerTest {
     }
 
     private static void createRecord(DataSource database, long number) {
-        TABLES.createForArbiter(database);
+        TABLES.create(database);
         JdbcArbiter arbiter = new JdbcArbiter(database, PrimaryServer.of(database), TABLES, "hub", TIMEOUT, false);
         VoterSet empty = VoterSet.arbitrated(number, new LinkedHashMap<>(), 0);
         assertThat(arbiter.ask(new CallArbiter(0, empty, Duration.ZERO))).succeedsWithin(TIMEOUT).isNotNull();

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
@@ -25,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Runs the scripts while a member serves calls and another session has locked its tables.
+ * Runs the script while a member serves calls and another session has locked its tables.
  */
 @Tag("database")
 @Tag("extended")
@@ -83,16 +84,17 @@ class SchemaLocksClusterTest {
             cluster.close();
 
             jdbc.execute("alter table PROCESSHUB_ENTITY drop column last_error, drop column written_at");
-            CounterApi beforeUpgrade = cluster.startHub(Counters.Worker.class).entity(CounterApi.class, "b");
-            await().ignoreExceptions().until(() -> beforeUpgrade.add(0) == 0);
+            JdbcTemplate writer = new JdbcTemplate(new DriverManagerDataSource(url));
             whileLocked(backup, "select 1 from %s", () -> {
-                Future<?> upgrade = start(() -> tables.createForTransactions(migration));
-                callUntilDone(beforeUpgrade, upgrade);
+                Future<?> upgrade = start(() -> tables.create(migration));
+                // No member starts on this table, but those of an earlier version write
+                // to it.
+                await().until(() -> writer.update("update PROCESSHUB_ENTITY set version = version + 1") > 0
+                        && upgrade.isDone());
                 assertThatThrownBy(upgrade::get).hasStackTraceContaining(advice);
             });
             assertThat(jdbc.queryForObject(showSetting, String.class)).isEqualTo(original);
 
-            cluster.close();
             script.execute(migration);
             assertThat(jdbc.queryForList("select last_error, written_at from PROCESSHUB_ENTITY")).isNotEmpty();
         }

@@ -86,7 +86,7 @@ class SharedStatementsTest {
 
     @Test
     void manyDeletionsTakeAsManyRoundTripsAsOne() throws IOException {
-        TABLES.createForTransactions(this.server.database());
+        TABLES.create(this.server.database());
         this.server.jdbc()
             .execute("insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version)"
                     + " select 'hub', n, 1, 0 from generate_series(0, 1001) n");
@@ -105,7 +105,7 @@ class SharedStatementsTest {
 
     @Test
     void manyDeletionsRemoveOnlyTheirOwnKeys() throws IOException {
-        TABLES.createForTransactions(this.server.database());
+        TABLES.create(this.server.database());
         JdbcTemplate jdbc = this.server.jdbc();
         jdbc.execute("insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version)"
                 + " select 'hub', n, 1, 0 from generate_series(0, 999) n");
@@ -124,7 +124,7 @@ class SharedStatementsTest {
 
     @Test
     void manyPostponementsAfterACommitTakeAsManyRoundTripsAsOne() throws IOException {
-        TABLES.createForTransactions(this.server.database());
+        TABLES.create(this.server.database());
         try (FreezingRelay relay = new FreezingRelay(this.server.url());
                 SingleConnectionDataSource database = new SingleConnectionDataSource(relay.url(), true)) {
             JdbcTransactionalStore store = storeOn(database);

@@ -1,9 +1,6 @@
 package io.processhub.internal.store.jdbc;
 
-import java.io.InputStreamReader;
-import java.io.Reader;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +19,7 @@ import io.processhub.internal.protocol.Effect.CallArbiter;
 import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.H2Databases;
-import org.h2.tools.RunScript;
+import io.processhub.support.Schemas;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,22 +40,17 @@ class StoredByEarlierVersionsTest {
     /** An upper bound for the number of buckets. */
     private static final int BUCKETS = 1024;
 
-    private static DataSource open(String script) throws Exception {
+    private static DataSource upgrade(String release) {
         DataSource database = H2Databases.inMemory();
-        try (Connection connection = database.getConnection();
-                Reader reader = new InputStreamReader(
-                        Objects.requireNonNull(StoredByEarlierVersionsTest.class.getResourceAsStream(script)),
-                        StandardCharsets.UTF_8)) {
-            RunScript.execute(connection, reader);
-        }
+        Schemas.restore(release, database);
+        Schemas.runScript(database);
         return database;
     }
 
     @Test
-    void childrenAndStatesOf38d1d94AreRead() throws Exception {
-        DataSource database = open("/released/durable-h2-38d1d94.sql");
+    void childrenAndStatesOf38d1d94AreRead() {
+        DataSource database = upgrade("38d1d94");
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
-        tables.create(database);
         JdbcRegistryStore children = new JdbcRegistryStore(database, tables, HUB, Set.of(), Duration.ofSeconds(30));
         List<ChildRecord> rows = IntStream.range(0, BUCKETS)
             .boxed()
@@ -83,11 +75,9 @@ class StoredByEarlierVersionsTest {
     }
 
     @Test
-    void childrenStatesAndVotersOf244d26cAreRead() throws Exception {
-        DataSource database = open("/released/durable-h2-244d26c.sql");
+    void childrenStatesAndVotersOf244d26cAreRead() {
+        DataSource database = upgrade("244d26c");
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
-        tables.create(database);
-        tables.createForArbiter(database);
         JdbcRegistryStore children = new JdbcRegistryStore(database, tables, HUB, Set.of(), Duration.ofSeconds(30));
         List<ChildRecord> rows = IntStream.range(0, BUCKETS)
             .boxed()

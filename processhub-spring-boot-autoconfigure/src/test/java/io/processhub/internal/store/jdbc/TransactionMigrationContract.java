@@ -4,7 +4,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,9 +16,8 @@ import javax.sql.DataSource;
 
 import io.processhub.CallOptions;
 import io.processhub.HubMessage;
-import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.internal.store.jdbc.dialect.Dialect;
+import io.processhub.support.Schemas;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.test.TestClock;
@@ -35,14 +33,10 @@ import stored.Stored.WalletApi;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.datasource.init.DatabasePopulator;
-import org.springframework.jdbc.datasource.init.DatabasePopulatorUtils;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
@@ -69,18 +63,20 @@ abstract class TransactionMigrationContract {
 
     @ParameterizedTest
     @ValueSource(strings = { DurableTables.PREFIX, "released.Hub_" })
-    void runningMemberPicksUpTheRepeatableScript(String tablePrefix) {
+    void releasedDatabaseFailsStartupAndOpensAfterTheScript(String tablePrefix) {
         installRelease(tablePrefix);
+        DurableTables tables = new DurableTables(tablePrefix);
+        List<String> missing = tables.findMissing(database());
+        runner(Stored.WithState.class).run((context) -> assertThat(context).getFailure()
+            .rootCause()
+            .hasMessageContainingAll(tablePrefix + "ENTITY.written_at", tablePrefix + "MESSAGE",
+                    Schemas.script(database())));
+        assertThat(tables.findMissing(database())).isEqualTo(missing);
+        migrate();
         run(Stored.WithState.class, (hub) -> {
-            assertThatExceptionOfType(ProcessHubException.class)
-                .isThrownBy(() -> hub.send(WalletApi.class, "plain", (wallet) -> wallet.add(1)))
-                .withMessageContaining("transaction-");
-            migrate();
-            // These receivers were started before the script ran.
             hub.send(HubMessage.toEntity(WalletApi.class, "plain", (wallet) -> wallet.add(3))
                 .after(Duration.ofSeconds(1)));
             assertIntact(hub);
-            migrate();
             hub.send(HubMessage.toChild(CounterApi.class, "held", CounterApi::next));
             await().untilAsserted(() -> {
                 this.clock.advance(Duration.ofSeconds(1));
@@ -133,34 +129,39 @@ abstract class TransactionMigrationContract {
 
     private void createTablesConcurrently() {
         DurableTables tables = new DurableTables(this.prefix);
-        CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(() -> {
-            tables.create(database());
-            tables.createForTransactions(database());
-        }, Thread.ofPlatform()::start)).limit(4).toArray(CompletableFuture[]::new)).join();
+        CompletableFuture
+            .allOf(Stream
+                .generate(() -> CompletableFuture.runAsync(() -> tables.create(database()), Thread.ofPlatform()::start))
+                .limit(4)
+                .toArray(CompletableFuture[]::new))
+            .join();
     }
 
-    /** Start a member with one style of types, and check its data before the action. */
-    void run(Class<?> style, Consumer<ProcessHubTemplate> action) {
-        new ApplicationContextRunner().withUserConfiguration(Stored.Application.class, style)
+    private ApplicationContextRunner runner(Class<?> style) {
+        return new ApplicationContextRunner().withUserConfiguration(Stored.Application.class, style)
             // The wrapper prevents the application from closing the pool.
             .withBean(DataSource.class, () -> new DelegatingDataSource(database()))
             .withBean(Clock.class, () -> this.clock)
             .withPropertyValues(new TestCluster().properties("processhub.hub-id=stored",
                     "processhub.cluster.join.mode=single", "processhub.durability.store=jdbc",
                     "processhub.durability.initialize-schema=never",
-                    "processhub.durability.table-prefix=" + this.prefix, "processhub.durability.cluster-settle=100ms"))
-            .run((context) -> {
-                ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
-                await().until(() -> hub.find("held").isPresent()
-                        && hub.find("@schedule/daily").filter((child) -> !child.isPending()).isPresent());
-                if (this.rounds == 0) {
-                    assertThat(hub.find("held").orElseThrow().isPaused()).isTrue();
-                    hub.resume("held").join().orThrow();
-                }
-                assertIntact(hub);
-                assertThat(context.getBean(Stored.Application.class).dailyRuns).hasValue(0);
-                action.accept(hub);
-            });
+                    "processhub.durability.table-prefix=" + this.prefix, "processhub.durability.cluster-settle=100ms"));
+    }
+
+    /** Start a member with one style of types, and check its data before the action. */
+    void run(Class<?> style, Consumer<ProcessHubTemplate> action) {
+        runner(style).run((context) -> {
+            ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
+            await().until(() -> hub.find("held").isPresent()
+                    && hub.find("@schedule/daily").filter((child) -> !child.isPending()).isPresent());
+            if (this.rounds == 0) {
+                assertThat(hub.find("held").orElseThrow().isPaused()).isTrue();
+                hub.resume("held").join().orThrow();
+            }
+            assertIntact(hub);
+            assertThat(context.getBean(Stored.Application.class).dailyRuns).hasValue(0);
+            action.accept(hub);
+        });
     }
 
     /** Check the dump and all earlier rounds, and add a keyed write to each type. */
@@ -189,12 +190,8 @@ abstract class TransactionMigrationContract {
         return hub.entity(WalletApi.class, id, options.withTimeout(TestApplications.LONG));
     }
 
-    /** Run the whole script; {@link DurableTables} would skip it the second time. */
     void migrate() {
-        Dialect dialect = SchemaCheck.dialectOf(database());
-        DatabasePopulator script = ReflectionTestUtils.invokeMethod(new DurableTables(this.prefix), "populator",
-                dialect, "transaction");
-        DatabasePopulatorUtils.execute(Objects.requireNonNullElse(dialect.exclusively(script), script), database());
+        new DurableTables(this.prefix).create(database());
     }
 
     void installRelease(String tablePrefix) {
@@ -204,13 +201,17 @@ abstract class TransactionMigrationContract {
                     new JdbcTemplate(database()).execute("create schema if not exists released");
                     dropTables();
                     new DurableTables(tablePrefix).create(database());
-                    new DurableTables(tablePrefix).createForEntities(database());
+                    JdbcTemplate jdbc = new JdbcTemplate(database());
+                    jdbc.execute("drop table %1$sMEMBER, %1$sKEY, %1$sMESSAGE".formatted(tablePrefix));
+                    Stream.of("last_error", "written_at")
+                        .forEach((column) -> jdbc
+                            .execute("alter table " + tablePrefix + "ENTITY drop column " + column));
                 });
     }
 
     @AfterEach
     void dropTables() {
-        Stream.of("CHILD", "STATE", "ENTITY", "KEY", "MESSAGE")
+        Stream.of("CHILD", "STATE", "RULING", "MEMBER", "ENTITY", "KEY", "MESSAGE")
             .forEach((table) -> new JdbcTemplate(database()).execute("drop table if exists " + this.prefix + table));
     }
 

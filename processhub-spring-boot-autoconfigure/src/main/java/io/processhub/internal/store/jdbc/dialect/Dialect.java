@@ -2,7 +2,6 @@ package io.processhub.internal.store.jdbc.dialect;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLSyntaxErrorException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -17,9 +16,9 @@ import org.springframework.jdbc.datasource.init.DatabasePopulator;
 
 /**
  * What differs between the database products and their drivers. To support another
- * database, implement this interface, add its six {@link #script scripts}, and register
- * it in {@link Dialects}. {@code SchemaScriptTest} generates the scripts for migration
- * tools. The default methods suit a database without special needs.
+ * database, implement this interface, add its {@link #script script}, and register it in
+ * {@link Dialects}. The module's POM copies the script to the path of the Flyway
+ * callback. The default methods suit a database without special needs.
  * <p>
  * The stores use SQL that the supported databases share: {@code FOR UPDATE} with
  * {@code NOWAIT} and {@code SKIP LOCKED}, a {@code SELECT} without a table, boolean
@@ -162,41 +161,22 @@ public interface Dialect {
     }
 
     /**
-     * Return the name of a script in {@code io/processhub/durability}.
-     * @param part {@code schema}, {@code arbiter}, {@code member}, {@code entity},
-     * {@code transaction} or {@code failure}
+     * Return the class path location of the script that creates or upgrades the tables.
      */
-    default String script(String part) {
-        return part + "-" + vendor() + ".sql";
+    default String script() {
+        return "io/processhub/schema/" + vendor() + "/R__processhub.sql";
     }
 
     /**
-     * Return a way to run a script that adds columns, if that is unsafe beside other
-     * sessions.
+     * Return a way to run the script on a pooled connection, beside other sessions.
+     * @param addsColumns whether the script will add a column to an existing table
      */
-    default @Nullable DatabasePopulator exclusively(DatabasePopulator script) {
-        return null;
-    }
-
-    /** Restore the settings of a connection on which a script has failed. */
-    default void resetAfterFailure(Connection connection, String part) throws SQLException {
+    default DatabasePopulator protect(DatabasePopulator script, boolean addsColumns) {
+        return script;
     }
 
     /** Return the query for the quoted name of the schema that has a table. */
     Sql schemaOf(String table);
-
-    /**
-     * Return whether some tables exist, and the first has a column.
-     */
-    default boolean hasColumn(SqlSession session, List<String> tables, String column) throws SQLException {
-        try {
-            // A new entity table may have the column before the other tables exist.
-            return !session.exists(new Sql("select " + column + " from " + String.join(", ", tables) + " where 1 = 0"));
-        }
-        catch (SQLSyntaxErrorException ex) {
-            return false;
-        }
-    }
 
     /** Return the indexes of a table that contain {@code alarm_at}. */
     List<?> findAlarmIndexes(JdbcTemplate jdbc, String table);

@@ -59,8 +59,8 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
-    public DatabasePopulator exclusively(DatabasePopulator script) {
-        return new H2ExclusiveScript(script);
+    public DatabasePopulator protect(DatabasePopulator script, boolean addsColumns) {
+        return addsColumns ? new H2ExclusiveScript(script) : script;
     }
 
     @Override

@@ -29,7 +29,7 @@ record H2ExclusiveScript(DatabasePopulator script) implements DatabasePopulator 
             while (!tryPopulate(connection, statement)) {
                 if (Time.hasPassed(deadline)) {
                     throw new SQLTimeoutException("Timed out after " + TIMEOUT.toSeconds()
-                            + " s waiting for the open transactions in H2 to end. Stop all members and run transaction-h2.sql and failure-h2.sql.");
+                            + " s waiting for the open transactions in H2 to end. Stop all members first.");
                 }
                 Thread.sleep(PAUSE);
             }

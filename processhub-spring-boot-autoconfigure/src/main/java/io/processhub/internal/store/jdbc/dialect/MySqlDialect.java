@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.init.DatabasePopulator;
+import org.springframework.jdbc.datasource.init.ScriptException;
 
 /** MySQL 8 or later. */
 class MySqlDialect implements Dialect {
@@ -145,19 +147,19 @@ class MySqlDialect implements Dialect {
         Sql.execute(physical, "do 0");
     }
 
+    /** A script has no error handler that could restore the connection's settings. */
     @Override
-    public String script(String part) {
-        // The first version copies the table. Migration tools have recorded its checksum.
-        return part + (part.equals("failure") ? "-mysql-v2.sql" : "-mysql.sql");
-    }
-
-    /** A script has no error handler, and the connection is pooled. */
-    @Override
-    public void resetAfterFailure(Connection connection, String part) throws SQLException {
-        if (part.equals("transaction") || part.equals("failure")) {
-            Sql.execute(connection, "set session lock_wait_timeout = cast(coalesce(@processhub_lock_wait,"
-                    + " @@session.lock_wait_timeout) as unsigned), @processhub_lock_wait = null");
-        }
+    public DatabasePopulator protect(DatabasePopulator script, boolean addsColumns) {
+        return (connection) -> {
+            try {
+                script.populate(connection);
+            }
+            catch (ScriptException ex) {
+                Sql.execute(connection, "set session lock_wait_timeout = cast(coalesce(@processhub_lock_wait,"
+                        + " @@session.lock_wait_timeout) as unsigned), @processhub_lock_wait = null");
+                throw ex;
+            }
+        };
     }
 
     @Override

@@ -122,14 +122,6 @@ final class PostgresDialect implements Dialect {
         return new Sql("select relnamespace::regnamespace::text from pg_class where oid = to_regclass(?)", table);
     }
 
-    /** A query of a missing column would cause an error in the server's log. */
-    @Override
-    public boolean hasColumn(SqlSession session, List<String> tables, String column) throws SQLException {
-        return session
-            .exists(new Sql("select 1 from pg_attribute where attrelid = to_regclass(?) and attname = ?::name",
-                    tables.getFirst(), column));
-    }
-
     @Override
     public List<?> findAlarmIndexes(JdbcTemplate jdbc, String table) {
         return jdbc

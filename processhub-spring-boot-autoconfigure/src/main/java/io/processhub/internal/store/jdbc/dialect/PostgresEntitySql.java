@@ -139,7 +139,7 @@ final class PostgresEntitySql implements CombinedStatements {
             .add(condition)
             .add(" returning e.child_key, e.ctid as address), by_key as (")
             .add(upsert(table, new Sql("(select * from given where child_key not in (select child_key from direct)) s"),
-                    true, condition))
+                    condition))
             .add(" returning e.child_key, e.ctid as address),"
                     + " written as (select * from direct union all select * from by_key)");
     }
@@ -207,12 +207,10 @@ final class PostgresEntitySql implements CombinedStatements {
     /**
      * Build an upsert that never inserts, because it selects only rows that it has
      * locked. Unlike an update with a join, it looks up each row by its key whatever the
-     * table's statistics are. A table from before the column of the write time existed
-     * gets none.
+     * table's statistics are.
      */
     private static Sql upsert(EntityTable table, List<Replace> rows, Sql condition) {
-        return upsert(table, unnest(rows).add(" s (" + GIVEN + ")"),
-                rows.stream().anyMatch((row) -> row.writtenAt() != 0), condition);
+        return upsert(table, unnest(rows).add(" s (" + GIVEN + ")"), condition);
     }
 
     /** Return a table with the columns {@link #GIVEN}. */
@@ -228,8 +226,8 @@ final class PostgresEntitySql implements CombinedStatements {
                     numbers(rows, (row) -> row.expected().maxVersion()));
     }
 
-    private static Sql upsert(EntityTable table, Sql given, boolean timed, Sql condition) {
-        String columns = EntityTable.COLUMNS + (timed ? ", written_at" : "");
+    private static Sql upsert(EntityTable table, Sql given, Sql condition) {
+        String columns = EntityTable.COLUMNS + ", written_at";
         return new Sql("insert into " + table.name() + " as e (" + columns + ") select " + columns + " from ")
             .add(given)
             .add(", lateral (select hub_id from " + table.name() + " t where t.hub_id = ? and t.child_key = s.child_key"
@@ -237,8 +235,8 @@ final class PostgresEntitySql implements CombinedStatements {
                     + " for no key update) matched where ", table.hubId())
             .add(condition)
             .add(" on conflict (hub_id, child_key) do update set epoch = excluded.epoch,"
-                    + " version = excluded.version, content = excluded.content, alarm_at = excluded.alarm_at")
-            .add(timed ? ", written_at = coalesce(excluded.written_at, e.written_at)" : "");
+                    + " version = excluded.version, content = excluded.content, alarm_at = excluded.alarm_at,"
+                    + " written_at = coalesce(excluded.written_at, e.written_at)");
     }
 
     private static <T> Object numbers(List<T> rows, Function<T, @Nullable Long> column) {

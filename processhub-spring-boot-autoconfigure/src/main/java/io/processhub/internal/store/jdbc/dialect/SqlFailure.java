@@ -40,6 +40,9 @@ public enum SqlFailure {
     /** The database's encoding lacks a character of a text. */
     UNENCODABLE,
 
+    /** A table or column does not exist, or the user may not access it. */
+    INACCESSIBLE,
+
     /** The user lacks a privilege. */
     FORBIDDEN,
 
@@ -82,6 +85,7 @@ public enum SqlFailure {
                     || failure instanceof SQLRecoverableException
                     || failure instanceof SQLNonTransientConnectionException || failure instanceof SQLTimeoutException;
             case DUPLICATE_KEY -> state.equals("23505");
+            case INACCESSIBLE -> state.startsWith("42");
             case UNENCODABLE -> state.equals("22P05");
             case TIMEOUT -> failure instanceof SQLTimeoutException;
             case STARTING -> state.startsWith("08");

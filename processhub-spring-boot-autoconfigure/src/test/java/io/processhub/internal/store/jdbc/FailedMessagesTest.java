@@ -15,101 +15,79 @@ import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Status;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
-import io.processhub.internal.time.Time;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** The store works before {@code failure-*.sql} has run, and notices when it has. */
+/** Finds failed messages and their notes in a table that the script has upgraded. */
 @Tag("messages")
 @Tag("database")
 @Tag("upgrades")
-@ExtendWith(OutputCaptureExtension.class)
-class FailureFormatTest {
-
-    private static final String INCOMPLETE = "may have left its failed messages";
+class FailedMessagesTest {
 
     private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
 
     private static final ChildKey CHAT = ChildKey.of("@entity/chat/1");
 
     @Test
-    void h2(CapturedOutput log) {
-        verify(H2Databases.inMemory(), "h2", log);
+    void h2() {
+        verify(H2Databases.inMemory(), "h2");
     }
 
     @Test
     @Tag("extended")
-    void postgres(CapturedOutput log) {
+    void postgres() {
         try (TestDatabase server = TestDatabase.postgres()) {
-            verify(server.database(), "postgresql", log);
+            verify(server.database(), "postgresql");
         }
     }
 
     @Test
     @Tag("extended")
-    void mySql(CapturedOutput log) {
+    void mySql() {
         try (TestDatabase server = TestDatabase.mySql()) {
-            verify(server.database(), "mysql", log);
+            verify(server.database(), "mysql");
         }
     }
 
     @Test
     @Tag("long")
-    void mariaDb(CapturedOutput log) {
+    void mariaDb() {
         try (TestDatabase server = TestDatabase.mariaDb()) {
-            verify(server.database(), "mariadb", log);
+            verify(server.database(), "mariadb");
         }
     }
 
-    private static void verify(DataSource database, String vendor, CapturedOutput log) {
-        TABLES.createForEntities(database);
-        new ResourceDatabasePopulator(new ClassPathResource(
-                "io/processhub/durability/transaction-" + vendor.replace("mariadb", "mysql") + ".sql"))
-            .execute(database);
+    private static void verify(DataSource database, String vendor) {
+        TABLES.create(database);
         JdbcTransactionalStore store = new JdbcTransactionalStore(database, TABLES, "hub",
                 new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG, Duration.ofDays(1),
                         InstantSource.system()));
-        assertThat(store.checkInstalled()).isTrue();
-        exercise(database, store, null);
-        assertThat(log.getOut()).doesNotContain(INCOMPLETE);
-
-        // Only the index finds the rows behind these.
         send(store, IntStream.range(0, 1001).mapToObj((i) -> message("later-" + i, "other", "other", Status.DEAD, 50)));
-        deleteOwn(database, (JdbcMessageStore) store.messages());
-        assertThat(log.getOut()).contains(INCOMPLETE, "failure-*.sql");
-        List<Long> tables = innoDbTables(database, vendor);
-        TABLES.createForTransactions(database);
-        assertThat(innoDbTables(database, vendor)).as("a copied table has a new ID").isEqualTo(tables);
-        Time.advance(Duration.ofSeconds(30));
-        assertThat(store.messages().listTo(CHAT, Status.DEAD, 5)).extracting(StoredMessage::id)
-            .containsExactly("foreign");
-        exercise(database, store, "note");
+        JdbcTemplate jdbc = new JdbcTemplate(database);
+        jdbc.execute("alter table PROCESSHUB_MESSAGE drop column last_attempt");
+        jdbc.execute(List.of("mysql", "mariadb").contains(vendor) ? "drop index failed on PROCESSHUB_MESSAGE"
+                : "drop index PROCESSHUB_MESSAGE_FAILED");
+        assertThatThrownBy(store::requireSchema)
+            .hasMessageContaining("io/processhub/schema/" + vendor + "/R__processhub.sql");
 
-        // The database is restored from a backup that precedes the script.
-        new JdbcTemplate(database).execute("alter table PROCESSHUB_MESSAGE drop column last_attempt");
-        Time.advance(Duration.ofSeconds(30));
-        StoredMessage failing = message("failing", "other", "other", Status.PENDING, 1);
-        send(store, Stream.of(failing));
-        assertThat(store.messages().outlineDue(100, null, 1)).hasSize(1);
-        store.messages().retryAt(failing.withNote("note"), 200, 1, "error");
-        assertThat(store.messages().find("failing").attempts()).isOne();
+        List<Long> tables = innoDbTables(database, vendor);
+        TABLES.create(database);
+        assertThat(innoDbTables(database, vendor)).as("a copied table has a new ID").isEqualTo(tables);
+        store.requireSchema();
+        exercise(database, store);
 
         // A run that was interrupted after the index is completed.
-        TABLES.createForTransactions(database);
-        assertThat(new JdbcTemplate(database).queryForList("select last_attempt from PROCESSHUB_MESSAGE")).isNotEmpty();
+        jdbc.execute("alter table PROCESSHUB_MESSAGE drop column last_attempt");
+        TABLES.create(database);
+        assertThat(jdbc.queryForList("select last_attempt from PROCESSHUB_MESSAGE")).hasSize(1002);
     }
 
     private static List<Long> innoDbTables(DataSource database, String vendor) {
@@ -119,7 +97,7 @@ class FailureFormatTest {
                         + " where name like concat(database(), '/%') order by name", Long.class);
     }
 
-    private static void exercise(DataSource database, JdbcTransactionalStore store, @Nullable String note) {
+    private static void exercise(DataSource database, JdbcTransactionalStore store) {
         JdbcMessageStore messages = (JdbcMessageStore) store.messages();
         String self = CHAT.value();
         List<StoredMessage> pending = IntStream.range(0, 4)
@@ -132,11 +110,12 @@ class FailureFormatTest {
                             message("compensated", self, self, Status.COMPENSATED, 1))
                     .map((failed) -> failed.withNote("note")));
         messages.retryAt(pending.getFirst().withNote("note"), 200, 1, "error");
-        assertThat(messages.listTo(CHAT, Status.DEAD, 5)).extracting(StoredMessage::note).containsExactly(note, note);
-        assertThat(messages.listTo(CHAT, Status.PENDING, 1).getFirst().note()).isEqualTo(note);
+        assertThat(messages.listTo(CHAT, Status.DEAD, 5)).extracting(StoredMessage::note)
+            .containsExactly("note", "note");
+        assertThat(messages.listTo(CHAT, Status.PENDING, 1).getFirst().note()).isEqualTo("note");
 
         List<MessageStore.Outline> first = messages.outlineDue(100, null, 1);
-        assertThat(first.getFirst().message().note()).isEqualTo(note);
+        assertThat(first.getFirst().message().note()).isEqualTo("note");
         assertThat(messages.outlineDue(100, first.getFirst(), 5)).hasSize(3);
         assertThat(messages.outlineLatest(100, 1).getFirst().message().id()).isEqualTo("p3");
         assertThat(messages.frontsOf(List.of(CHAT), 100, 2)).extracting(StoredMessage::id).containsExactly("p0", "p1");
