@@ -170,8 +170,32 @@ public sealed interface ChildError {
      *
      * @param key the child ID
      * @param reason a description of why the operation was rejected
+     * @param cause the kind of reason, for code that has to distinguish it
      */
-    record Refused(ChildKey key, String reason) implements ChildError {
+    record Refused(ChildKey key, String reason, Cause cause) implements ChildError {
+
+        /**
+         * Create an error whose cause is {@link Cause#OTHER}.
+         * @param key the child ID
+         * @param reason a description of why the operation was rejected
+         */
+        public Refused(ChildKey key, String reason) {
+            this(key, reason, Cause.OTHER);
+        }
+
+        /** The kinds of reasons for a rejection. */
+        public enum Cause {
+
+            /** The start would undo a stop. */
+            STOPPED,
+
+            /** The resume has not ended a pause, because the child's spec declares it. */
+            DECLARED_PAUSE,
+
+            /** Any other reason. */
+            OTHER
+
+        }
 
         @Override
         public String message() {

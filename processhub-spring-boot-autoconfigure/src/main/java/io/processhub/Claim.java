@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param state the status of the replica
  * @param incarnation the number of times that the replica has been started under this
  * claim
- * @param error the text of the last failure, or {@code null} if there is none
+ * @param problem what the replica has not recovered from, or {@code null} if it is
+ * healthy
  */
-public record Claim(MemberId member, long epoch, Role role, State state, int incarnation, @Nullable String error) {
+public record Claim(MemberId member, long epoch, Role role, State state, int incarnation, @Nullable Problem problem) {
 
     /** The status of a replica. */
     public enum State {
@@ -52,25 +53,136 @@ public record Claim(MemberId member, long epoch, Role role, State state, int inc
 
     }
 
+    /**
+     * How well a replica works. Unlike the {@link State}, it outlasts restarts and moves.
+     */
+    public enum Condition {
+
+        /** The replica has not failed, or has recovered. */
+        HEALTHY,
+
+        /** The replica has failed, and has not run for long enough since. */
+        RECOVERING,
+
+        /**
+         * The replica keeps failing after runs that each reset its backoff, like a feed
+         * that is disconnected every few minutes.
+         */
+        RELAPSING,
+
+        /** The replica keeps failing, and its backoff grows. */
+        FAILING,
+
+        /** The standby is parked because the active replica is. */
+        PARKED_WITH_ACTIVE,
+
+        /** The replica may have crashed its members, and waits for a trial start. */
+        AWAITING_TRIAL,
+
+        /** The replica is the only such suspect that its member has started recently. */
+        ON_TRIAL,
+
+        /** The replica is a suspect, and the cluster would not survive another crash. */
+        QUARANTINED_UNTIL_JOIN,
+
+        /** The replica is temporary, and gets no second chance to crash a member. */
+        QUARANTINED_TEMPORARY,
+
+        /** The replica's member was lost during its trial. */
+        QUARANTINED;
+
+        /**
+         * Return whether a running replica in this condition does its work.
+         * @return {@code true} if it is healthy, or fails only after healthy runs
+         */
+        public boolean isWorking() {
+            return this == HEALTHY || this == RELAPSING;
+        }
+
+        /**
+         * Return whether the replica has failed repeatedly.
+         * @return {@code true} if it is failing or relapsing
+         */
+        public boolean keepsFailing() {
+            return this == FAILING || this == RELAPSING;
+        }
+
+        /**
+         * Return whether the replica is suspected of crashing its members.
+         * @return {@code true} before and during a trial, and in quarantine
+         */
+        public boolean isSuspect() {
+            return switch (this) {
+                case AWAITING_TRIAL, ON_TRIAL, QUARANTINED_UNTIL_JOIN, QUARANTINED_TEMPORARY, QUARANTINED -> true;
+                case HEALTHY, RECOVERING, RELAPSING, FAILING, PARKED_WITH_ACTIVE -> false;
+            };
+        }
+
+    }
+
+    /**
+     * A condition other than {@link Condition#HEALTHY}, with its cause.
+     *
+     * @param condition the condition
+     * @param error a description for display, which is truncated to
+     * {@link #MAX_ERROR_LENGTH}
+     * @param member the member that a suspect may have crashed or is tried on, otherwise
+     * {@code null}
+     */
+    public record Problem(Condition condition, String error, @Nullable MemberId member) {
+
+        /** Create a problem, truncating its description. */
+        public Problem {
+            error = Values.wellFormed(error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)));
+        }
+
+        /**
+         * Return the problem of a single failure.
+         * @param error the description
+         * @return the problem
+         */
+        public static Problem of(String error) {
+            return new Problem(Condition.RECOVERING, error, null);
+        }
+
+    }
+
     /** The maximum length of the error text, in characters. */
     public static final int MAX_ERROR_LENGTH = 500;
 
-    /** Create a claim, truncating the error text to {@link #MAX_ERROR_LENGTH}. */
-    public Claim {
-        if (error != null) {
-            error = Values.wellFormed(error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)));
-        }
+    /**
+     * Return how well the replica works.
+     * @return the condition
+     */
+    public Condition condition() {
+        return (this.problem != null) ? this.problem.condition() : Condition.HEALTHY;
+    }
+
+    /**
+     * Return the description of the replica's problem. Its wording may change.
+     * @return the text of the last failure, or {@code null} if the replica is healthy
+     */
+    public @Nullable String error() {
+        return (this.problem != null) ? this.problem.error() : null;
+    }
+
+    /**
+     * Return whether the replica is parked because it may have crashed a member.
+     * @return {@code true} if it is quarantined
+     */
+    public boolean isQuarantined() {
+        return this.state == State.FAILED && condition().isSuspect();
     }
 
     /**
      * Return a copy of this claim with the given status.
      * @param state the status of the replica
      * @param incarnation the number of starts under this claim
-     * @param error the text of the last failure, or {@code null}
+     * @param problem the problem, or {@code null} if the replica is healthy
      * @return the modified copy
      */
-    public Claim with(State state, int incarnation, @Nullable String error) {
-        return new Claim(this.member, this.epoch, this.role, state, incarnation, error);
+    public Claim with(State state, int incarnation, @Nullable Problem problem) {
+        return new Claim(this.member, this.epoch, this.role, state, incarnation, problem);
     }
 
     /**
@@ -80,7 +192,7 @@ public record Claim(MemberId member, long epoch, Role role, State state, int inc
      */
     public Claim with(Role role) {
         return (role == this.role) ? this
-                : new Claim(this.member, this.epoch, role, this.state, this.incarnation, this.error);
+                : new Claim(this.member, this.epoch, role, this.state, this.incarnation, this.problem);
     }
 
 }

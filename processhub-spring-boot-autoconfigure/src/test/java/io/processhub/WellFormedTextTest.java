@@ -32,9 +32,9 @@ class WellFormedTextTest {
     @Test
     void truncatedErrorHasNoUnpairedSurrogate() {
         String cut = "x".repeat(Claim.MAX_ERROR_LENGTH - 1) + HALF + "\uDE00";
-        Claim claim = new Claim(new MemberId("m"), 1, Role.ACTIVE, Claim.State.FAILED, 1, cut);
+        Claim claim = new Claim(new MemberId("m"), 1, Role.ACTIVE, Claim.State.FAILED, 1, Claim.Problem.of(cut));
         assertThat(claim.error()).hasSize(Claim.MAX_ERROR_LENGTH).endsWith("x?");
-        assertThat(claim.with(Claim.State.FAILED, 1, claim.error())).isEqualTo(claim);
+        assertThat(claim.with(Claim.State.FAILED, 1, Claim.Problem.of(claim.error()))).isEqualTo(claim);
     }
 
 }

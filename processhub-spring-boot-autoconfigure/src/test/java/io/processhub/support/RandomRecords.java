@@ -66,18 +66,18 @@ public final class RandomRecords {
 
     private Claim claim(MemberId member, long epoch) {
         Role role = this.random.nextBoolean() ? Role.ACTIVE : Role.PASSIVE;
-        return new Claim(member, epoch, role, state(), 1 + this.random.nextInt(2), error());
+        return new Claim(member, epoch, role, state(), 1 + this.random.nextInt(2), problem());
     }
 
     private Claim.State state() {
         return Claim.State.values()[this.random.nextInt(Claim.State.values().length)];
     }
 
-    private @Nullable String error() {
+    private Claim.@Nullable Problem problem() {
         return switch (this.random.nextInt(3)) {
             case 0 -> null;
-            case 1 -> "boom";
-            default -> "x".repeat(Claim.MAX_ERROR_LENGTH + 1);
+            case 1 -> new Claim.Problem(Claim.Condition.QUARANTINED, "boom", new MemberId("lost"));
+            default -> Claim.Problem.of("x".repeat(Claim.MAX_ERROR_LENGTH + 1));
         };
     }
 
@@ -105,7 +105,7 @@ public final class RandomRecords {
             case 2 -> new RegistryCommand.Transfer(child, member(), claimEpoch(current),
                     this.random.nextBoolean() ? member() : null, this.random.nextInt(10));
             case 3 -> new RegistryCommand.Update(child, member(), claimEpoch(current), state(),
-                    1 + this.random.nextInt(3), error());
+                    1 + this.random.nextInt(3), problem());
             case 4 -> new RegistryCommand.Remove(child, 1 + this.random.nextInt(5), Ending.BY_APPLICATION);
             case 5 -> new RegistryCommand.Complete(child, member(), claimEpoch(current), 1 + this.random.nextInt(5),
                     Ending.COMPLETED);

@@ -19,7 +19,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.hub.StatusOverlayRegistry;
-import io.processhub.internal.restart.FailureMark;
+import io.processhub.internal.restart.FailingReplicas;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,7 +111,7 @@ public final class ChildCensus {
         if (NEED_ATTENTION.contains(state)) {
             addExample(state, new Example(id, (main != null) ? main.error() : null));
         }
-        FailureMark.failingReplica(row).ifPresent((claim) -> {
+        FailingReplicas.failingReplica(row).ifPresent((claim) -> {
             this.failing++;
             addExample(Query.FAILING, new Example(id, claim.error()));
         });

@@ -17,7 +17,7 @@ import io.processhub.Role;
 import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityMessage;
-import io.processhub.internal.restart.FailureMark;
+import io.processhub.internal.restart.FailingReplicas;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,7 +150,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
             return true;
         }
         if (state.equals(Query.FAILING)) {
-            return FailureMark.failingReplica(row).isPresent();
+            return FailingReplicas.failingReplica(row).isPresent();
         }
         if (row.isPaused() && !state.equals(Claim.State.STUCK.name())) {
             return state.equals(Query.PAUSED);

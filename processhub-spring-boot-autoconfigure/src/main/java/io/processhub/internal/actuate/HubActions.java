@@ -123,7 +123,8 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
     }
 
     private static boolean isStillPaused(ChildError error) {
-        return error instanceof ChildError.Refused refused && refused.reason().equals(Pauses.STILL_DECLARED);
+        return error instanceof ChildError.Refused refused
+                && refused.cause() == ChildError.Refused.Cause.DECLARED_PAUSE;
     }
 
     private CompletableFuture<UpdateResult> requestPause(boolean paused) {

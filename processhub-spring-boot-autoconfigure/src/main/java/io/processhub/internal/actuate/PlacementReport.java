@@ -12,7 +12,6 @@ import io.processhub.Placement;
 import io.processhub.Role;
 import io.processhub.internal.Succession;
 import io.processhub.internal.protocol.Pauses;
-import io.processhub.internal.restart.QuarantineMark;
 import org.jspecify.annotations.Nullable;
 
 /** Explains a child's current placement and what happens to it next. */
@@ -133,8 +132,8 @@ final class PlacementReport {
     }
 
     static String explainState(Claim claim) {
-        if (QuarantineMark.of(claim.error()) != null && claim.state() != Claim.State.STUCK) {
-            // The mark states the cause and the remedy in complete sentences.
+        if (claim.condition().isSuspect() && claim.state() != Claim.State.STUCK) {
+            // The error states the cause and the remedy in complete sentences.
             return ". " + claim.error();
         }
         String error = (claim.error() != null) ? ": " + claim.error() : "";

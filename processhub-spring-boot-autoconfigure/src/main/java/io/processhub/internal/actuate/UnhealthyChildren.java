@@ -16,8 +16,7 @@ import io.processhub.Hub;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.hub.StatusOverlayRegistry;
-import io.processhub.internal.restart.FailureMark;
-import io.processhub.internal.restart.QuarantineMark;
+import io.processhub.internal.restart.FailingReplicas;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the children of this member that need an operator's attention. */
@@ -79,17 +78,17 @@ public final class UnhealthyChildren {
         if (claim.role() == Role.ACTIVE) {
             this.active.computeIfAbsent(row.spec().type(), (_) -> new ArrayList<>()).add(claim);
         }
-        if (FailureMark.failsOn(claim.member(), row)) {
+        if (FailingReplicas.failsOn(claim.member(), row)) {
             this.failing.add(name);
         }
         if (claim.state() == Claim.State.FAILED) {
             this.parked.add(name);
-            if (QuarantineMark.isQuarantined(claim)) {
+            if (claim.isQuarantined()) {
                 this.quarantined.add(name);
             }
         }
-        else if (claim.error() != null) {
-            // Check the error and not the state, because the child may run briefly
+        else if (claim.condition() != Claim.Condition.HEALTHY) {
+            // Check the condition and not the state, because the child may run briefly
             // between failures.
             this.restarting.add(name);
             this.lastError = claim.error();
@@ -107,8 +106,8 @@ public final class UnhealthyChildren {
         List<Claim> claims = this.active.getOrDefault(type, List.of());
         // A quarantined child is suspected of crashing another member, not this one.
         long failed = claims.stream()
-            .filter((claim) -> FailureMark.isOn(claim.error()) && !FailureMark.isWorking(claim.error())
-                    || claim.state() == Claim.State.FAILED && !QuarantineMark.isQuarantined(claim))
+            .filter((claim) -> claim.condition() == Claim.Condition.FAILING
+                    || claim.state() == Claim.State.FAILED && !claim.isQuarantined())
             .count();
         if (!waits && (failed == 0 || failed < share * claims.size())) {
             return null;

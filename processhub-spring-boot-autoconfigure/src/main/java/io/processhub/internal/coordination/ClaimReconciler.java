@@ -143,7 +143,7 @@ record ClaimReconciler(LocalMember member, LocalChildren children, MapCalls call
         else if (!child.report(claim).equals(claim)) {
             Claim report = child.report(claim);
             this.calls.add(new RegistryCommand.Update(row.key(), claim.member(), claim.epoch(), report.state(),
-                    report.incarnation(), report.error()));
+                    report.incarnation(), report.problem()));
         }
         else if (!row.isPaused() && (child.phase() == ChildPhase.STOPPED || this.children.mayMove(row.key())
                 || this.member.isDraining() || this.promotions.needsDecision(row, claim, child))) {
@@ -164,7 +164,7 @@ record ClaimReconciler(LocalMember member, LocalChildren children, MapCalls call
         }
         else if (child.phase() == ChildPhase.RUNNING && child.isOverdue() && claim.state() == Claim.State.RUNNING) {
             this.calls.add(new RegistryCommand.Update(row.key(), claim.member(), claim.epoch(), Claim.State.STARTING,
-                    claim.incarnation(), claim.error()));
+                    claim.incarnation(), claim.problem()));
         }
     }
 

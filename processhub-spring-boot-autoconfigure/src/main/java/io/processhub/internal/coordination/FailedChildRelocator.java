@@ -118,7 +118,8 @@ final class FailedChildRelocator {
             this.member.info("Child " + row.key() + " cannot run on this member and is being relocated. "
                     + ((error != null) ? "Last error: " + error : "It has failed here before."));
             // Under another policy, one failed start does not justify a lasting move.
-            boolean lasts = heir == null && child.policy().escalation() == RestartPolicy.Escalation.RELOCATE;
+            boolean lasts = heir == null
+                    && child.condition().policy().escalation() == RestartPolicy.Escalation.RELOCATE;
             if (lasts) {
                 this.relocations.recordDeparture(row);
             }

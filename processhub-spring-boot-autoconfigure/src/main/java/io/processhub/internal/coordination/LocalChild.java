@@ -1,22 +1,20 @@
 package io.processhub.internal.coordination;
 
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
+import io.processhub.Claim.Condition;
+import io.processhub.Claim.Problem;
 import io.processhub.RestartPolicy;
 import io.processhub.Role;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.registry.MapCalls;
-import io.processhub.internal.restart.FailureMark;
-import io.processhub.internal.restart.QuarantineMark;
+import io.processhub.internal.restart.ReplicaCondition;
 import io.processhub.internal.restart.RestartDecision;
 import io.processhub.internal.restart.RestartHistory;
 import io.processhub.restart.ExitReason;
@@ -28,16 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalChild {
 
-    /** How long a child without heartbeats must be active to show that it works. */
-    private static final Duration WORKING_TIME = Duration.ofSeconds(10);
-
-    /** The minimum time after which a restarted child is considered to have recovered. */
-    private static final Duration RECOVERY = Duration.ofSeconds(2);
-
-    /** A child that fails sooner has not worked, even if it has sent a heartbeat. */
-    private static final Duration MIN_RUN = Duration.ofSeconds(1);
-
-    private static final String PARKED_WITH_ACTIVE = "parked with the active replica";
+    private static final Problem PARKED_WITH_ACTIVE = new Problem(Condition.PARKED_WITH_ACTIVE,
+            "parked with the active replica", null);
 
     private ChildSpec spec;
 
@@ -67,27 +57,14 @@ final class LocalChild {
     /** Whether the next instance is the first one of a start request. */
     private boolean requested;
 
-    private RestartPolicy policy;
-
-    /** Created by the first failure. */
-    private @Nullable ReplicaFailures failures;
+    private final ReplicaCondition condition;
 
     private ChildPhase phase = ChildPhase.RUNNING;
 
     private int incarnation;
 
-    /** When the current incarnation began to run. Relevant only if it is up. */
-    private Instant upSince = Instant.EPOCH;
-
     /** Whether the current incarnation was queued and has not had a thread yet. */
     private boolean unstarted;
-
-    private boolean up;
-
-    private boolean sendsHeartbeats;
-
-    /** Whether the incarnation has sent a heartbeat since it became active. */
-    private boolean heartbeat;
 
     /** Whether the incarnation has itself requested the stop that is in progress. */
     private boolean fenced;
@@ -108,15 +85,10 @@ final class LocalChild {
 
     private boolean relocationPending;
 
-    /** Whether the last incarnation continued a series of failures. */
-    private boolean failing;
-
     /** Whether its promotion waits for a start permit. */
     private boolean promotionQueued;
 
     private RoleMoves.@Nullable Candidate candidate;
-
-    private Instant promotedAt = Instant.MIN;
 
     private long supersededBy;
 
@@ -125,8 +97,6 @@ final class LocalChild {
 
     /** The epoch of the renewal that was sent for that purpose, or 0 if none. */
     private long renewal;
-
-    private @Nullable String error;
 
     /** Why the child is removed. Relevant only in {@link ChildPhase#COMPLETED}. */
     private Ending ending = Ending.COMPLETED;
@@ -153,9 +123,12 @@ final class LocalChild {
         this.resumed = (taken == null || !taken.created()) && row.version() != row.claims().size();
         this.claim = claim;
         this.startEpoch = claim.epoch();
-        this.policy = policy;
         this.incarnation = claim.incarnation();
-        this.error = claim.error();
+        this.condition = new ReplicaCondition(row.key(), claim, policy);
+    }
+
+    ReplicaCondition condition() {
+        return this.condition;
     }
 
     ChildKey key() {
@@ -174,10 +147,6 @@ final class LocalChild {
         return this.spec;
     }
 
-    RestartPolicy policy() {
-        return this.policy;
-    }
-
     long revision() {
         return this.revision;
     }
@@ -186,8 +155,7 @@ final class LocalChild {
     void change(ChildRecord row, RestartPolicy policy) {
         this.spec = row.spec();
         this.revision = row.revision();
-        this.policy = policy;
-        this.failures = null;
+        this.condition.reset(policy);
     }
 
     /** Return whether the child is running with outdated arguments. */
@@ -238,21 +206,10 @@ final class LocalChild {
         return this.incarnation;
     }
 
-    boolean isUp() {
-        return this.up;
-    }
-
     /** Switch to another claim without restarting the child's thread. */
     void follow(Claim claim, Instant now) {
-        if (claim.role() == Role.ACTIVE && role() == Role.PASSIVE) {
-            this.promotedAt = now;
-            this.heartbeat = false;
-            this.error = (claim.error() != null) ? claim.error() : this.error;
-            this.overdue &= !this.promotionQueued;
-            if (this.failures != null && this.failures.hasExpired(now)) {
-                this.failures = null;
-            }
-        }
+        this.condition.follow(claim, now);
+        this.overdue &= !this.promotionQueued;
         if (claim.role() == Role.PASSIVE && !this.phase.hasThread()) {
             // The role was offered, and the claim remains.
             this.offered = false;
@@ -278,18 +235,11 @@ final class LocalChild {
 
     void parkWithActive() {
         hold(true);
-        this.error = PARKED_WITH_ACTIVE;
+        this.condition.setProblem(PARKED_WITH_ACTIVE);
     }
 
     boolean isParkedWithActive() {
-        return PARKED_WITH_ACTIVE.equals(this.error);
-    }
-
-    ReplicaFailures failures() {
-        if (this.failures == null) {
-            this.failures = new ReplicaFailures(key(), this.policy);
-        }
-        return this.failures;
+        return current().condition() == Condition.PARKED_WITH_ACTIVE;
     }
 
     /** Return the action that passes the current claim to the child's thread. */
@@ -320,7 +270,7 @@ final class LocalChild {
 
     /** Return the claim of the incarnation that is running or about to run. */
     Claim current() {
-        return this.claim.with(Claim.State.RUNNING, this.incarnation, this.error);
+        return this.claim.with(Claim.State.RUNNING, this.incarnation, this.condition.problem());
     }
 
     /**
@@ -332,9 +282,7 @@ final class LocalChild {
     }
 
     void markUp(Instant now, boolean sendsHeartbeats) {
-        this.sendsHeartbeats = sendsHeartbeats;
-        this.upSince = now;
-        this.up = true;
+        this.condition.up(now, sendsHeartbeats);
         this.overdue = false;
         this.arriving = false;
     }
@@ -466,16 +414,12 @@ final class LocalChild {
     /** Return whether the child is creating its bean, or has only just been queued. */
     boolean isStarting() {
         return (this.phase == ChildPhase.QUEUED || this.phase == ChildPhase.RUNNING && this.promotionQueued)
-                ? !this.overdue : this.phase == ChildPhase.RUNNING && !this.up;
-    }
-
-    boolean keepsFailing() {
-        return this.failing;
+                ? !this.overdue : this.phase == ChildPhase.RUNNING && !this.condition.isUp();
     }
 
     /** Return whether this is a failing active replica that has completed its backoff. */
     boolean isReplaceable() {
-        return this.failing && role() == Role.ACTIVE && this.phase == ChildPhase.STOPPED;
+        return this.condition.isBackingOff() && role() == Role.ACTIVE && this.phase == ChildPhase.STOPPED;
     }
 
     /** Return whether the child cannot run on this member and should be relocated. */
@@ -501,57 +445,11 @@ final class LocalChild {
      * still may be.
      */
     @Nullable String creationError() {
-        return (this.up || this.phase.hasThread()) ? null : this.error;
-    }
-
-    void markHeartbeat() {
-        this.heartbeat = true;
+        return (this.condition.isUp() || this.phase.hasThread()) ? null : current().error();
     }
 
     void markFenced() {
         this.fenced = true;
-    }
-
-    private boolean needsHeartbeat() {
-        return this.sendsHeartbeats && role() == Role.ACTIVE;
-    }
-
-    /**
-     * Return whether the current incarnation has shown that it works: by a heartbeat if
-     * its type sends those, and otherwise by the time for which it has been active.
-     */
-    boolean hasWorked(Instant now) {
-        return this.phase.hasThread() && role() == Role.ACTIVE
-                && (needsHeartbeat() ? this.heartbeat && hasRunFor(MIN_RUN, now) : hasRunFor(WORKING_TIME, now));
-    }
-
-    /**
-     * Return whether an incarnation that ends has worked. A permanent child may return
-     * after each round of its work, and counts as running well if a round is long enough.
-     */
-    boolean hasWorked(Instant now, ExitReason reason) {
-        return hasWorked(now) || RestartHistory.isDone(this.policy, reason) || reason instanceof ExitReason.Completed
-                && (this.sendsHeartbeats ? this.heartbeat : hasRunFor(RECOVERY, now));
-    }
-
-    private boolean hasRunFor(Duration time, Instant now) {
-        return !runningSince(now).plus(time).isAfter(now);
-    }
-
-    /** Return whether the child runs, and has overcome the failure that it reports. */
-    boolean hasRecovered(Instant now) {
-        return this.error != null && QuarantineMark.of(this.error) == null && this.phase == ChildPhase.RUNNING
-                && (!needsHeartbeat() || this.heartbeat) && hasRunFor(recoveryTime(), now);
-    }
-
-    /** Return how long the child must run before its error is cleared. */
-    Duration recoveryTime() {
-        return Collections
-            .max(List.of(RECOVERY, (this.failures != null) ? this.failures.recoveryTime(role()) : RECOVERY));
-    }
-
-    void clearError() {
-        this.error = null;
     }
 
     /**
@@ -564,48 +462,32 @@ final class LocalChild {
     }
 
     /**
-     * Allow a child that was held back to start. The argument is the text of its new
-     * {@link QuarantineMark}, or {@code null} for none.
+     * Allow a child that was held back to start.
+     * @param trial the problem that marks its trial, or {@code null} for none
      */
-    void release(@Nullable String mark) {
-        this.error = mark;
+    void release(@Nullable Problem trial) {
+        this.condition.setProblem(trial);
         awaitStart();
     }
 
-    void clearMark() {
-        if (QuarantineMark.of(this.error) != null) {
-            this.error = null;
+    void clearSuspicion() {
+        if (current().condition().isSuspect()) {
+            this.condition.setProblem(null);
         }
-    }
-
-    /**
-     * Return whether the child completed normally less than {@code restart.within} after
-     * it started.
-     */
-    boolean completedQuickly(ExitReason reason, Instant now) {
-        return reason instanceof ExitReason.Completed && runningSince(now).isAfter(now.minus(this.policy.within()));
-    }
-
-    /**
-     * Loading the state, creating the bean and the time before a promotion do not count
-     * as running.
-     */
-    private Instant runningSince(Instant now) {
-        return this.up ? Collections.max(List.of(this.upSince, this.promotedAt)) : now;
     }
 
     /** Reset the restart history, and make the next start a new incarnation. */
     void requestRestart() {
-        this.failing = false;
         this.unstarted = false;
-        this.failures = null;
-        this.error = isParkedWithActive() ? null : this.error;
+        this.condition.reset(this.condition.policy());
+        if (isParkedWithActive()) {
+            this.condition.setProblem(null);
+        }
     }
 
     void nextIncarnation() {
-        this.heartbeat = false;
+        this.condition.starting();
         this.fenced = false;
-        this.failing = false;
         this.phase = ChildPhase.RUNNING;
         this.args = this.spec.args();
         this.freezeRejected = false;
@@ -615,7 +497,6 @@ final class LocalChild {
         this.startEpoch = this.claim.epoch();
         this.incarnation += this.unstarted ? 0 : 1;
         this.unstarted = false;
-        this.up = false;
         this.overdue = false;
     }
 
@@ -626,7 +507,7 @@ final class LocalChild {
      */
     @Nullable RestartDecision exited(ExitReason reason, Instant now) {
         boolean timedOut = this.fenced && reason instanceof ExitReason.Failed;
-        if (this.phase == ChildPhase.STOPPING && !timedOut && !RestartHistory.isDone(this.policy, reason)
+        if (this.phase == ChildPhase.STOPPING && !timedOut && !RestartHistory.isDone(this.condition.policy(), reason)
                 || reason instanceof ExitReason.Stopped) {
             this.phase = ChildPhase.STOPPED;
             return null;
@@ -635,24 +516,15 @@ final class LocalChild {
             this.arriving = false;
             this.relocationPending = true;
             this.phase = ChildPhase.STOPPED;
-            this.error = failed.error();
+            this.condition.setProblem(Problem.of(failed.error()));
             return null;
         }
-        // With heartbeats, a run counts as long enough for any policy, or not at all.
-        Instant since = !needsHeartbeat() ? runningSince(now) : hasWorked(now) ? Instant.EPOCH : now;
-        RestartDecision decision = failures().onExit(role(), reason, since, now);
+        RestartDecision decision = this.condition.exited(reason, now);
         this.phase = ChildPhase.after(decision);
-        this.error = decision.errorAfter(reason, this.error);
         this.ending = (this.phase == ChildPhase.COMPLETED && reason instanceof ExitReason.Failed failure)
                 ? Ending.failed(failure.error()) : Ending.COMPLETED;
         this.relocationPending = this.phase == ChildPhase.PARKED
-                && this.policy.escalation() == RestartPolicy.Escalation.RELOCATE;
-        this.failing = this.phase == ChildPhase.WAITING && failures().isBackingOff(role());
-        boolean relapses = this.phase == ChildPhase.WAITING && reason instanceof ExitReason.Failed
-                && failures().keepsRelapsing(role(), Duration.between(runningSince(now), now));
-        boolean healthy = failures().in(role()).consecutiveRestarts() == 1;
-        this.error = (this.failing || relapses) ? FailureMark.addTo(Objects.requireNonNull(this.error), healthy)
-                : this.error;
+                && this.condition.policy().escalation() == RestartPolicy.Escalation.RELOCATE;
         return decision;
     }
 
@@ -667,8 +539,8 @@ final class LocalChild {
      * @param known the claim as it is currently stored
      */
     Claim report(Claim known) {
-        Claim.State state = this.phase.reported(this.up, this.overdue, known.state());
-        return known.with(state, Math.max(known.incarnation(), this.incarnation), this.error);
+        Claim.State state = this.phase.reported(this.condition.isUp(), this.overdue, known.state());
+        return known.with(state, Math.max(known.incarnation(), this.incarnation), this.condition.problem());
     }
 
 }

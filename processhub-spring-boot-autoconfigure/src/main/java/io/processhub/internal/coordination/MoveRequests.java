@@ -159,7 +159,7 @@ final class MoveRequests {
         if (there != null && there.role() == Role.ACTIVE) {
             return "the child is already on member " + call.target();
         }
-        if (there != null && there.error() != null) {
+        if (there != null && there.condition() != Claim.Condition.HEALTHY) {
             return "its standby on member " + call.target() + " is failing: " + there.error();
         }
         if (!target.knows(row.spec().type())) {

@@ -222,8 +222,9 @@ final class PauseRequests {
         else if (!change.pauses() || row.isPaused() && row.claims().isEmpty()) {
             if (!this.quorum.voting().isRequired()
                     || this.quorum.lease().isConfirmedSince(Objects.requireNonNull(change.writtenAt))) {
-                end(change, (!change.pauses() && Pauses.isDeclared(row.spec()))
-                        ? new ChildError.Refused(change.key, Pauses.STILL_DECLARED) : null);
+                end(change, (!change.pauses() && Pauses.isDeclared(row.spec())) ? new ChildError.Refused(change.key,
+                        "it is still paused, because its spec declares it as paused. Any requested pause has ended. Change the spec, or have its source return it without a pause",
+                        ChildError.Refused.Cause.DECLARED_PAUSE) : null);
             }
             else {
                 this.unconfirmed.add(change.key);

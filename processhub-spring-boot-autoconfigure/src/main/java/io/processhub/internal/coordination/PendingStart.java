@@ -231,7 +231,7 @@ final class PendingStart {
             // An earlier recipient may have stored the child, or may still do so.
             boolean inDoubt = this.resent.contains(error.key())
                     && (error instanceof ChildError.NotStored || error instanceof ChildError.Refused refused
-                            && !refused.reason().equals(Message.StartResponse.STOPPED));
+                            && refused.cause() != ChildError.Refused.Cause.STOPPED);
             this.errors.add(inDoubt ? new ChildError.TimedOut(error.key(), "a member that has left") : error);
         }
     }
@@ -273,7 +273,7 @@ final class PendingStart {
     private Claim reportedClaim(Claim claim, List<Claim> claims) {
         boolean known = this.call.awaitBuilt() && claim == claims.getFirst();
         return (known || claim.state() != Claim.State.RUNNING) ? claim
-                : claim.with(Claim.State.STARTING, claim.incarnation(), claim.error());
+                : claim.with(Claim.State.STARTING, claim.incarnation(), claim.problem());
     }
 
     StartResult result() {

@@ -27,7 +27,6 @@ import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.registry.Registry;
-import io.processhub.internal.restart.FailureMark;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,7 +103,7 @@ final class Probation {
     /** Note which types are working here, as a member that joins has to learn. */
     void recordWork() {
         this.children.all()
-            .filter((child) -> child.hasWorked(this.member.now()))
+            .filter((child) -> child.phase().hasThread() && child.condition().hasWorked(this.member.now()))
             .map((child) -> child.spec().type())
             .distinct()
             .forEach(this::proven);
@@ -126,7 +125,8 @@ final class Probation {
     /** Count the work of an instance that ends between two checks. */
     void exiting(CoordinatorInput.ChildExited exit) {
         LocalChild child = this.children.find(exit.key(), exit.epoch(), exit.incarnation());
-        if (child != null && child.hasWorked(this.member.now(), exit.reason())) {
+        if (child != null && child.phase().hasThread()
+                && child.condition().hasWorked(this.member.now(), exit.reason())) {
             proven(child.spec().type());
         }
     }
@@ -150,7 +150,7 @@ final class Probation {
         this.registry.view().forEach((row) -> {
             String type = row.spec().type();
             Claim claim = (row.isRemoved() || row.isPaused()) ? null : row.active().orElse(null);
-            if (claim != null && claim.state() == Claim.State.RUNNING && FailureMark.isWorking(claim.error())
+            if (claim != null && claim.state() == Claim.State.RUNNING && claim.condition().isWorking()
                     && membership.isPresent(claim.member()) && !ChildTraits.of(row.key()).neverOverlaps()
                     && membership.self().canRun(row.spec()) && worked.contains(type)) {
                 this.candidates.computeIfAbsent(type, (_) -> new ArrayList<>()).add(row.key());

@@ -64,7 +64,7 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
             return false;
         }
         this.calls.add(new RegistryCommand.Update(row.key(), held.member(), held.epoch(), held.state(),
-                held.incarnation(), held.error(), due));
+                held.incarnation(), held.problem(), due));
         return true;
     }
 
@@ -101,7 +101,7 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
         if (granted.isPresent()) {
             this.children.offer(row.key());
             this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), gone, heir.member(), granted.getAsLong(),
-                    held.error()));
+                    held.problem()));
         }
         return granted.isPresent();
     }
@@ -131,7 +131,7 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
         // The child may have crashed its previous member, and the quarantine decides when
         // it starts again. An outdated instance must not work either, and a leaving
         // member has no time to wait for a permit.
-        if (Quarantine.markOf(claim) != null || promoted && (child.isOutdatedBy(row, claim)
+        if (claim.condition().isSuspect() || promoted && (child.isOutdatedBy(row, claim)
                 || this.member.isDraining() && this.limits.isLimited(row.spec().type()))) {
             this.children.stop(child);
             return false;

@@ -8,12 +8,15 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
+import io.processhub.Claim.Condition;
+import io.processhub.Claim.Problem;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
@@ -23,7 +26,7 @@ import io.processhub.coordination.HubSettings;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.registry.RegistryView;
-import io.processhub.internal.restart.QuarantineMark;
+import io.processhub.internal.restart.Suspicions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,46 +116,40 @@ final class Quarantine {
     }
 
     /**
-     * Return the error text of a claim if it is a {@link QuarantineMark}, otherwise
-     * {@code null}.
-     */
-    static @Nullable String markOf(Claim claim) {
-        return (QuarantineMark.of(claim.error()) != null) ? claim.error() : null;
-    }
-
-    /**
      * Return whether no replica may be added, because an existing replica is suspected of
      * crashing members.
      */
     boolean blocksReplicas(ChildRecord row) {
-        return row.claims().stream().anyMatch((claim) -> markOf(claim) != null && !this.member.isDown(claim.member()));
+        return row.claims()
+            .stream()
+            .anyMatch((claim) -> claim.condition().isSuspect() && !this.member.isDown(claim.member()));
     }
 
     /**
-     * Return the {@link QuarantineMark} text to store in the new claim when the child is
-     * taken over, or {@code null} if the child may start normally.
+     * Return the suspicion to store in the new claim when the child is taken over, or
+     * {@code null} if the child may start normally.
      */
-    @Nullable String markForTakeover(ChildRecord row) {
+    @Nullable Problem markForTakeover(ChildRecord row) {
         Claim lost = lostClaim(row);
         if (lost == null) {
             return null;
         }
-        QuarantineMark mark = QuarantineMark.of(lost.error());
-        if (mark != null && mark.parks() || this.member.membership().saidGoodbye(lost.member())) {
-            return markOf(lost);
+        if (Suspicions.parks(lost.condition()) || this.member.membership().saidGoodbye(lost.member())) {
+            return lost.condition().isSuspect() ? lost.problem() : null;
         }
         if (!wasRunning(lost)) {
             return null;
         }
-        if (mark == QuarantineMark.ON_TRIAL) {
-            return QuarantineMark.CONFIRMED.text(lost.member());
+        if (lost.condition() == Condition.ON_TRIAL) {
+            return Suspicions.of(Condition.QUARANTINED, lost.member());
         }
         if (isTemporary(row) && !hasHealthyTwin(row) && !isExplained(lost.member())) {
-            return QuarantineMark.TEMPORARY.text(lost.member());
+            return Suspicions.of(Condition.QUARANTINED_TEMPORARY, lost.member());
         }
         int crashes = crashes(row, lost);
         if (crashes >= 2 && standsOut(row)) {
-            return (canSpareMember() ? QuarantineMark.WAITING : QuarantineMark.DEFERRED).text(lost.member());
+            return Suspicions.of(canSpareMember() ? Condition.AWAITING_TRIAL : Condition.QUARANTINED_UNTIL_JOIN,
+                    lost.member());
         }
         // Tolerate more crashes if the child has migrated since its last takeover. It may
         // have moved back to a restarted member that keeps failing for unrelated reasons.
@@ -160,7 +157,7 @@ final class Quarantine {
         // Skip the trial on a sole member: if it crashed, no member would be left to
         // observe the result.
         boolean witnessed = this.member.membership().members().size() > 1;
-        return (crashes >= limit && witnessed) ? QuarantineMark.WAITING.text(lost.member()) : null;
+        return (crashes >= limit && witnessed) ? Suspicions.of(Condition.AWAITING_TRIAL, lost.member()) : null;
     }
 
     /**
@@ -185,11 +182,12 @@ final class Quarantine {
      */
     private boolean isExplained(MemberId lost) {
         return this.explained.computeIfAbsent(lost, (_) -> {
-            Set<String> marks = Set.of(QuarantineMark.ON_TRIAL.text(lost), QuarantineMark.CONFIRMED.text(lost));
             boolean[] found = { false };
             this.view.forEach((row) -> found[0] |= row.claims()
                 .stream()
-                .anyMatch((claim) -> claim.error() != null && marks.contains(claim.error())));
+                .anyMatch((claim) -> (claim.condition() == Condition.ON_TRIAL
+                        || claim.condition() == Condition.QUARANTINED)
+                        && lost.equals(Objects.requireNonNull(claim.problem()).member())));
             return found[0];
         });
     }
@@ -205,8 +203,8 @@ final class Quarantine {
     }
 
     private static boolean wasRunning(Claim claim) {
-        QuarantineMark mark = QuarantineMark.of(claim.error());
-        return (mark == null) ? claim.state() != Claim.State.FAILED : mark == QuarantineMark.ON_TRIAL;
+        return claim.condition().isSuspect() ? claim.condition() == Condition.ON_TRIAL
+                : claim.state() != Claim.State.FAILED;
     }
 
     private boolean canSpareMember() {
@@ -249,7 +247,7 @@ final class Quarantine {
     private boolean isSuspect(ChildRecord row) {
         Claim lost = lostClaim(row);
         int crashes = (lost != null) ? this.history.crashes(row, lost) : this.history.recentCrashes(row.key());
-        return crashes >= 2 || row.claims().stream().anyMatch((claim) -> markOf(claim) != null);
+        return crashes >= 2 || row.claims().stream().anyMatch((claim) -> claim.condition().isSuspect());
     }
 
     private boolean isTemporary(ChildRecord row) {
@@ -269,29 +267,30 @@ final class Quarantine {
     }
 
     /**
-     * Hold back a new local child if its claim has a {@link QuarantineMark}.
+     * Hold back a new local child if it is a suspect.
      * @return whether the child is held back
      */
     boolean holds(LocalChild child, Claim claim) {
-        String error = claim.error();
-        QuarantineMark mark = QuarantineMark.of(error);
-        if (error == null || mark == null) {
+        Condition condition = claim.condition();
+        if (!condition.isSuspect()) {
             if (this.history.recentCrashes(child.key()) >= 2) {
                 extendTurn(child);
             }
             return false;
         }
-        if (this.window.isZero() || namesPresentMember(error) && mark != QuarantineMark.ON_TRIAL) {
-            child.clearError();
+        if (this.window.isZero() || concernsPresentMember(claim) && condition != Condition.ON_TRIAL) {
+            child.clearSuspicion();
             this.member.work().soon(child.key());
             return false;
         }
-        child.hold(mark.parks());
+        boolean parks = Suspicions.parks(condition);
+        child.hold(parks);
         this.member.work().soon(child.key());
-        if (mark.parks()) {
-            this.member.publishEvent(new ProcessHubEvent.ChildParked(child.key(), child.epoch(), error));
+        if (parks) {
+            this.member.publishEvent(
+                    new ProcessHubEvent.ChildParked(child.key(), child.epoch(), Objects.requireNonNull(claim.error())));
         }
-        if (!mark.parks() || mark == QuarantineMark.DEFERRED) {
+        if (!parks || condition == Condition.QUARANTINED_UNTIL_JOIN) {
             this.queue.add(child);
             this.groupSize = Math.max(this.groupSize, Math.ceilDiv(this.queue.size(), TURNS));
             scheduleCheck();
@@ -309,21 +308,20 @@ final class Quarantine {
             .filter((child) -> child.phase() == ChildPhase.PARKED
                     || child.phase() == ChildPhase.WAITING && this.queue.contains(child))
             .forEach((child) -> {
-                String mark = markOf(child.current());
-                if (mark != null && namesPresentMember(mark)) {
+                if (concernsPresentMember(child.current())) {
                     this.member.info("Child " + child.key() + " is released from quarantine: its member has returned.");
                     release(child, null);
                 }
             });
     }
 
-    private boolean namesPresentMember(String mark) {
-        for (Member present : this.member.membership().members()) {
-            if (mark.contains(" " + present.id().value() + ",") || mark.contains(" " + present.id().value() + ".")) {
-                return true;
-            }
-        }
-        return false;
+    private boolean concernsPresentMember(Claim claim) {
+        Problem problem = claim.problem();
+        return problem != null && this.member.membership()
+            .members()
+            .stream()
+            .map(Member::id)
+            .anyMatch((id) -> id.equals(problem.member()));
     }
 
     private void scheduleCheck() {
@@ -343,7 +341,8 @@ final class Quarantine {
             .forEach(this::extendTurn);
         if (!this.member.now().isBefore(this.turnEnds)) {
             this.onTrial.forEach(this::acquit);
-            this.queue.removeIf((child) -> this.children.get(child.key()) != child || markOf(child.current()) == null);
+            this.queue.removeIf(
+                    (child) -> this.children.get(child.key()) != child || !child.current().condition().isSuspect());
             this.onTrial = nextGroup();
             beginTurn();
         }
@@ -381,7 +380,7 @@ final class Quarantine {
                     + "(processhub.restart.crash-window).")
                 .formatted(this.onTrial.size(), this.onTrial.getFirst().key(),
                         this.queue.size() - this.onTrial.size()));
-        String mark = (this.onTrial.size() == 1) ? QuarantineMark.ON_TRIAL.text(this.member.self()) : null;
+        Problem mark = (this.onTrial.size() == 1) ? Suspicions.of(Condition.ON_TRIAL, this.member.self()) : null;
         for (LocalChild child : this.onTrial) {
             this.queue.remove(child);
             release(child, mark);
@@ -389,10 +388,10 @@ final class Quarantine {
     }
 
     /**
-     * Allow a suspect to start. {@link ClaimReconciler} first writes the given
-     * {@link QuarantineMark} text to the registry, and then starts the child.
+     * Allow a suspect to start. {@link ClaimReconciler} first writes the given problem to
+     * the registry, and then starts the child.
      */
-    private void release(LocalChild child, @Nullable String mark) {
+    private void release(LocalChild child, @Nullable Problem mark) {
         child.release(mark);
         this.member.work().soon(child.key());
     }
@@ -400,7 +399,7 @@ final class Quarantine {
     private void acquit(LocalChild child) {
         ChildRecord row = this.view.get(child.key());
         if (row != null && this.children.get(child.key()) == child) {
-            child.clearMark();
+            child.clearSuspicion();
             this.member.work().soon(child.key());
             this.history.record(row, child.current(), 0);
         }

@@ -136,21 +136,20 @@ final class Restarts {
     void heartbeat(CoordinatorInput.FirstHeartbeat signal) {
         LocalChild child = this.children.find(signal.key(), signal.epoch(), signal.incarnation());
         if (child != null) {
-            child.markHeartbeat();
-            clearErrorIfRecovered(child);
+            child.condition().heartbeat();
+            tryRecover(child);
         }
     }
 
-    /** Clear the error of a child that has begun to run, once it has recovered. */
+    /** Clear the problem of a child that has begun to run, once it has recovered. */
     void awaitRecovery(LocalChild child) {
-        if (child.current().error() != null) {
-            this.member.later(child.recoveryTime(), () -> clearErrorIfRecovered(child));
+        if (child.condition().problem() != null) {
+            this.member.later(child.condition().recoveryTime(), () -> tryRecover(child));
         }
     }
 
-    private void clearErrorIfRecovered(LocalChild child) {
-        if (child.hasRecovered(this.member.now())) {
-            child.clearError();
+    private void tryRecover(LocalChild child) {
+        if (child.phase() == ChildPhase.RUNNING && child.condition().tryRecover(this.member.now())) {
             this.member.work().soon(child.key());
         }
     }
@@ -180,7 +179,9 @@ final class Restarts {
             this.roles.shareFailures(row, child);
         }
         if (decision instanceof RestartDecision.Restart restart) {
-            if (child.completedQuickly(signal.reason(), this.member.now()) && this.returning.add(child.spec().type())) {
+            if (signal.reason() instanceof ExitReason.Completed
+                    && child.condition().runTime(this.member.now()).compareTo(child.condition().policy().within()) < 0
+                    && this.returning.add(child.spec().type())) {
                 this.member.warn("Child " + child.key()
                         + " returned from its run method immediately and will be restarted repeatedly because it is"
                         + " permanent. If children of type " + child.spec().type()
@@ -196,14 +197,13 @@ final class Restarts {
     void receive(Message.ActiveFailures failures) {
         LocalChild child = this.children.get(failures.key());
         if (child != null && child.startId() == failures.startId()) {
-            child.failures().adopt(failures.history(), this.member.now());
+            child.condition().adopt(failures.history(), this.member.now());
         }
     }
 
     private void recordExit(LocalChild child, ExitReason reason, @Nullable RestartDecision decision) {
-        // The claim limits the length of the error.
-        String error = (reason instanceof ExitReason.Failed failed)
-                ? child.current().with(Claim.State.FAILED, 1, failed.error()).error() : null;
+        // A problem limits the length of its error.
+        String error = (reason instanceof ExitReason.Failed failed) ? Claim.Problem.of(failed.error()).error() : null;
         Duration delay = (decision instanceof RestartDecision.Restart restart) ? restart.delay() : null;
         if (error != null || delay != null) {
             this.member.outbox().add(new Effect.RecordExit(child.key(), child.startId(), error, delay));
@@ -227,7 +227,7 @@ final class Restarts {
             .filter((other) -> request.all() && !other.equals(claim))
             .forEach((other) -> others.put(other.member(), other.incarnation() + 1L));
         submit(new RegistryCommand.Update(request.key(), claim.member(), claim.epoch(), Claim.State.RUNNING,
-                claim.incarnation() + 1, claim.error(), null, others));
+                claim.incarnation() + 1, claim.problem(), null, others));
     }
 
     private void submit(RegistryCommand command) {
@@ -248,7 +248,8 @@ final class Restarts {
         ChildRecord row = this.registry.view().get(child.key());
         // Reconciliation passes the active role to the standby, and then restarts the
         // child.
-        if (child.keepsFailing() && row != null && this.roles.healthyStandby(row) != null || !mayStart(child)) {
+        if (child.condition().isBackingOff() && row != null && this.roles.healthyStandby(row) != null
+                || !mayStart(child)) {
             child.awaitStart();
         }
         else if (!enqueue(child, true)) {
@@ -263,8 +264,8 @@ final class Restarts {
     /** Start a stopped child that stays on this member and may run under its claim. */
     void startStopped(LocalChild child) {
         this.member.work().soon(child.key());
-        if (!enqueue(child, child.keepsFailing())) {
-            launch(child, child.keepsFailing());
+        if (!enqueue(child, child.condition().isBackingOff())) {
+            launch(child, child.condition().isBackingOff());
         }
     }
 
@@ -386,7 +387,7 @@ final class Restarts {
      */
     void beginRestart(LocalChild child) {
         child.requestRestart();
-        child.clearMark();
+        child.clearSuspicion();
         if (child.isRunningOrFreezing()) {
             this.children.stop(child);
         }

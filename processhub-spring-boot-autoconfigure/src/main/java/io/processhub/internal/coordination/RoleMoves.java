@@ -11,7 +11,6 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.protocol.LocalMember;
-import io.processhub.internal.restart.FailureMark;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,7 +94,7 @@ record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migrati
         }
         // Moving a child that has not recovered would add an attempt to its backoff.
         boolean due = this.member.hasElapsed(SETTLING_TIME, candidate.since())
-                && FailureMark.isWorking(child.current().error()) && !this.moveRequests.keepsRole(row.key())
+                && child.current().condition().isWorking() && !this.moveRequests.keepsRole(row.key())
                 && this.member.membership().findUp(this.member.self()) != null;
         return (due || this.moveRequests.isMoving(row.key())) ? standby : null;
     }

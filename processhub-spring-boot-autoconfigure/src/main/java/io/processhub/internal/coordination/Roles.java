@@ -218,8 +218,9 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
     }
 
     boolean isHealthyStandby(ChildRecord row, Claim claim) {
-        return claim.role() == Role.PASSIVE && claim.state() == Claim.State.RUNNING && claim.error() == null
-                && this.strategies.hasOneActive(row.key()) && isAccepting(claim);
+        return claim.role() == Role.PASSIVE && claim.state() == Claim.State.RUNNING
+                && claim.condition() == Claim.Condition.HEALTHY && this.strategies.hasOneActive(row.key())
+                && isAccepting(claim);
     }
 
     /** Return whether a claim's member is present, and neither cordoned nor leaving. */
@@ -246,7 +247,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
     void shareFailures(ChildRecord row, LocalChild child) {
         if (has(row.claims(), Role.PASSIVE) && child.role() == Role.ACTIVE) {
             Message failures = new Message.ActiveFailures(row.key(), row.startId(), (child.phase() == ChildPhase.PARKED)
-                    ? RestartSummary.EMPTY : child.failures().in(Role.ACTIVE).summary(this.member.now()));
+                    ? RestartSummary.EMPTY : child.condition().summary(this.member.now()));
             this.member.membership()
                 .others()
                 .stream()

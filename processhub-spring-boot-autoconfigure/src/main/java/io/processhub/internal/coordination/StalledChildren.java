@@ -140,7 +140,7 @@ final class StalledChildren {
         }
         Claim claim = row.claimOf(this.member.self());
         LocalChild child = (claim != null) ? this.children.get(row.key()) : null;
-        if (child != null && child.phase() == ChildPhase.RUNNING && !child.isUp()) {
+        if (child != null && child.phase() == ChildPhase.RUNNING && !child.condition().isUp()) {
             return StallStep.START;
         }
         if (child != null && child.phase() == ChildPhase.STOPPING) {

@@ -185,7 +185,7 @@ final class StartLimits {
         if (limit == null || this.permitted.remove(child.key()) != null) {
             return false;
         }
-        if (child.isArriving() || Quarantine.markOf(child.current()) != null) {
+        if (child.isArriving() || child.current().condition().isSuspect()) {
             limit.queue.putFirst(child.key(), start);
         }
         else {

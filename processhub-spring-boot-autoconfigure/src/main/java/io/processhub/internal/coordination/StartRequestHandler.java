@@ -32,8 +32,8 @@ import io.processhub.internal.protocol.Pauses;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.LeaseTimes;
 import io.processhub.internal.quorum.QuorumProtocol;
-import io.processhub.internal.registry.Registry;
 import io.processhub.internal.registry.MapCalls;
+import io.processhub.internal.registry.Registry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -296,7 +296,7 @@ final class StartRequestHandler {
         LocalChild child = this.children.get(row.key());
         boolean paced = this.member.now().isBefore(order.pacedUntil) && !this.limits.isLimited(row.spec().type());
         return (order.awaitBuilt || paced) && !(row.isPaused() && Pauses.isDeclared(order.spec))
-                && row.claimOf(this.member.self()) != null && (child == null || !child.isUp());
+                && row.claimOf(this.member.self()) != null && (child == null || !child.condition().isUp());
     }
 
     /**
@@ -328,7 +328,8 @@ final class StartRequestHandler {
         if (row != null && row.isRemoved()
                 && (order.unlessStopped || row.startId() == order.request || row.removedAt() > order.stoppedAfter)) {
             // The child has been stopped. Reject the request, which would undo that stop.
-            fail(order, new ChildError.Refused(row.key(), Message.StartResponse.STOPPED));
+            fail(order, new ChildError.Refused(row.key(), "it was stopped before its start was answered",
+                    ChildError.Refused.Cause.STOPPED));
             return true;
         }
         if (row != null && row.isPaused() && row.startId() == order.request && this.roles.live(row).isEmpty()) {

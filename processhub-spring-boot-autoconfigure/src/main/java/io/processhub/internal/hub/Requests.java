@@ -34,7 +34,6 @@ import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.ReservedMetadata;
 import io.processhub.internal.registry.RegistryView;
-import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.type.ChildTypes;
@@ -330,7 +329,7 @@ final class Requests {
         this.gate.requireChanges();
         Set<ChildKey> restarted = new LinkedHashSet<>();
         this.view.forEach((row) -> row.claims().forEach((claim) -> {
-            if (claim.state() == Claim.State.FAILED && row.claims().stream().noneMatch(QuarantineMark::isQuarantined)
+            if (claim.state() == Claim.State.FAILED && row.claims().stream().noneMatch(Claim::isQuarantined)
                     && !row.isRemoved() && !row.isPaused() && selected.test(row.spec())) {
                 restarted.add(row.key());
                 this.loop.accept(new CoordinatorInput.Restart(row.key(), claim.member(), claim.epoch()));

@@ -177,7 +177,7 @@ public record StatusOverlayRegistry(MemberId self, RegistryView view, ChildThrea
         }
         List<Claim> claims = row.claims()
             .stream()
-            .map((claim) -> (claim == own) ? own.with(state, own.incarnation(), own.error()) : claim)
+            .map((claim) -> (claim == own) ? own.with(state, own.incarnation(), own.problem()) : claim)
             .toList();
         return new ChildRecord(row.spec(), row.epoch(), row.version(), claims, row.startId(), row.removedAt(),
                 row.revision());

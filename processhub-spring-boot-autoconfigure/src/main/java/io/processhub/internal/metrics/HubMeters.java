@@ -37,8 +37,7 @@ import io.processhub.internal.hub.Vitals;
 import io.processhub.internal.message.MessageEvent;
 import io.processhub.internal.message.MessageStalls;
 import io.processhub.internal.message.MessageWait.Cause;
-import io.processhub.internal.restart.FailureMark;
-import io.processhub.internal.restart.QuarantineMark;
+import io.processhub.internal.restart.FailingReplicas;
 import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.internal.store.WriteMonitor;
 import org.jspecify.annotations.Nullable;
@@ -167,7 +166,7 @@ public final class HubMeters implements MeterBinder {
         meters.gauge("processhub.children.quarantined", HubMeters::quarantined,
                 "Children parked on this member because they may have crashed other members");
         meters.gauge("processhub.children.failing",
-                (hub) -> count(hub, (row) -> FailureMark.failsOn(hub.localMember().id(), row)),
+                (hub) -> count(hub, (row) -> FailingReplicas.failsOn(hub.localMember().id(), row)),
                 "Children that keep failing on this member, or whose standby is parked here");
         meters.gauge("processhub.entities.active", LocalHub::activeEntities, "Entities that are active on this member");
         meters.gauge("processhub.memory.pressure", (hub) -> hub.memory().pressure(),
@@ -285,7 +284,7 @@ public final class HubMeters implements MeterBinder {
         MemberId self = hub.localMember().id();
         return count(hub, (row) -> {
             Claim claim = row.claimOf(self);
-            return claim != null && QuarantineMark.isQuarantined(claim);
+            return claim != null && claim.isQuarantined();
         });
     }
 

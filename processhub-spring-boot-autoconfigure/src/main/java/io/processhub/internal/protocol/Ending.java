@@ -59,7 +59,7 @@ public record Ending(ChildEnding.Outcome outcome, String detail) {
      * depend on which members they can see.
      */
     public boolean isAutomatic() {
-        return equals(BY_HUB) || this.detail.startsWith(SOURCE_PREFIX);
+        return equals(BY_HUB) || this.outcome == ChildEnding.Outcome.STOPPED && this.detail.startsWith(SOURCE_PREFIX);
     }
 
     public static Ending stoppedBy(String requester) {

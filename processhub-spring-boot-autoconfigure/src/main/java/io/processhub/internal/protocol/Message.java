@@ -86,12 +86,6 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
     /** The response to {@link StartChildren} for some of its children. */
     record StartResponse(long request, Map<ChildKey, Claim> started, List<ChildError> errors) implements Message {
 
-        /**
-         * The reason for rejecting a start that would undo a stop. The receiver compares
-         * this text.
-         */
-        public static final String STOPPED = "it was stopped before its start was answered";
-
         public StartResponse {
             started = Collections.unmodifiableMap(new LinkedHashMap<>(started));
             errors = List.copyOf(errors);

@@ -11,10 +11,6 @@ import io.processhub.ChildSpec;
  */
 public final class Pauses {
 
-    /** The reason why a resume has not ended a pause. */
-    public static final String STILL_DECLARED = "it is still paused, because its spec declares it as paused."
-            + " Any requested pause has ended. Change the spec, or have its source return it without a pause";
-
     private Pauses() {
     }
 

@@ -72,10 +72,10 @@ public sealed interface RegistryCommand {
      * @param downHolders the members whose claims are no longer valid
      * @param copies the maximum number of claims for the child
      * @param minEpoch the minimum epoch of the new claim
-     * @param error the error text of the new claim
+     * @param problem the problem of the new claim
      */
     record Take(ChildKey key, long expectedEpoch, Set<MemberId> downHolders, MemberId member, Role role, int copies,
-            long minEpoch, @Nullable String error) implements RegistryCommand {
+            long minEpoch, Claim.@Nullable Problem problem) implements RegistryCommand {
 
         public Take {
             downHolders = Set.copyOf(downHolders);
@@ -93,7 +93,7 @@ public sealed interface RegistryCommand {
                 return current;
             }
             long epoch = Math.max(current.epoch() + 1, this.minEpoch);
-            claims.add(new Claim(this.member, epoch, this.role, Claim.State.RUNNING, 1, this.error));
+            claims.add(new Claim(this.member, epoch, this.role, Claim.State.RUNNING, 1, this.problem));
             return changed(current, epoch, claims, 0);
         }
 
@@ -124,7 +124,7 @@ public sealed interface RegistryCommand {
             boolean free = claims.stream().noneMatch((claim) -> claim.member().equals(this.target));
             if (this.target != null && !current.isRemoved() && free) {
                 next = Math.max(next + 1, this.minEpoch);
-                claims.add(new Claim(this.target, next, held.role(), Claim.State.RUNNING, 1, held.error()));
+                claims.add(new Claim(this.target, next, held.role(), Claim.State.RUNNING, 1, held.problem()));
             }
             return changed(current, next, claims, current.removedAt());
         }
@@ -140,11 +140,11 @@ public sealed interface RegistryCommand {
      * by this command
      * @param member the member that becomes active
      * @param minEpoch the minimum epoch of the promoted member's claim
-     * @param error the error text of the promoted member's claim, or {@code null} to
-     * leave it unchanged
+     * @param problem the problem of the promoted member's claim, or {@code null} to leave
+     * it unchanged
      */
     record Promote(ChildKey key, long expectedEpoch, Set<MemberId> downHolders, MemberId member, long minEpoch,
-            @Nullable String error) implements RegistryCommand {
+            Claim.@Nullable Problem problem) implements RegistryCommand {
 
         public Promote {
             downHolders = Set.copyOf(downHolders);
@@ -168,7 +168,7 @@ public sealed interface RegistryCommand {
 
         private Claim promoted(Claim held, long epoch) {
             return new Claim(held.member(), epoch, Role.ACTIVE, Claim.State.RUNNING, held.incarnation(),
-                    (this.error != null) ? this.error : held.error());
+                    (this.problem != null) ? this.problem : held.problem());
         }
 
     }
@@ -179,17 +179,18 @@ public sealed interface RegistryCommand {
      * @param others the incarnation numbers that other replicas receive, even if this
      * replica has left or one of them has been promoted meanwhile
      */
-    record Update(ChildKey key, MemberId member, long epoch, Claim.State state, int incarnation, @Nullable String error,
-            @Nullable Role role, Map<MemberId, Long> others) implements RegistryCommand {
+    record Update(ChildKey key, MemberId member, long epoch, Claim.State state, int incarnation,
+            Claim.@Nullable Problem problem, @Nullable Role role,
+            Map<MemberId, Long> others) implements RegistryCommand {
 
         public Update(ChildKey key, MemberId member, long epoch, Claim.State state, int incarnation,
-                @Nullable String error, @Nullable Role role) {
-            this(key, member, epoch, state, incarnation, error, role, Map.of());
+                Claim.@Nullable Problem problem, @Nullable Role role) {
+            this(key, member, epoch, state, incarnation, problem, role, Map.of());
         }
 
         public Update(ChildKey key, MemberId member, long epoch, Claim.State state, int incarnation,
-                @Nullable String error) {
-            this(key, member, epoch, state, incarnation, error, null);
+                Claim.@Nullable Problem problem) {
+            this(key, member, epoch, state, incarnation, problem, null);
         }
 
         @Override
@@ -205,11 +206,11 @@ public sealed interface RegistryCommand {
         private Claim applyTo(Claim claim) {
             if (claim.member().equals(this.member) && claim.epoch() == this.epoch) {
                 // A late status report must not cancel a requested restart.
-                return claim.with(this.state, Math.max(claim.incarnation(), this.incarnation), this.error)
+                return claim.with(this.state, Math.max(claim.incarnation(), this.incarnation), this.problem)
                     .with((this.role != null) ? this.role : claim.role());
             }
             int restarted = this.others.getOrDefault(claim.member(), 0L).intValue();
-            return (restarted > claim.incarnation()) ? claim.with(Claim.State.RUNNING, restarted, claim.error())
+            return (restarted > claim.incarnation()) ? claim.with(Claim.State.RUNNING, restarted, claim.problem())
                     : claim;
         }
 

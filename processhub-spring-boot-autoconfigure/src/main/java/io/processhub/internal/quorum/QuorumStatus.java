@@ -54,10 +54,6 @@ public final class QuorumStatus {
 
     private final VoterSetManager voterSets;
 
-    private Instant awakeSince = Instant.MIN;
-
-    private Instant lastSeen = Instant.MIN;
-
     private Instant missingSince = Instant.MAX;
 
     private Instant leavingSince = Instant.MAX;
@@ -200,19 +196,14 @@ public final class QuorumStatus {
     }
 
     /**
-     * Update the status from the lease. If this member was paused, the grace period for
-     * renewing the lease starts when it resumes, because unread responses may be waiting.
+     * Update the status from the lease.
      * @return whether the quorum was lost or gained
      */
     public boolean update() {
         if (!this.voting.isRequired()) {
             return false;
         }
-        Duration longest = this.times.interval().multipliedBy(2);
-        if (this.lastSeen == Instant.MIN || this.lastSeen.plus(longest).isBefore(this.member.now())) {
-            this.awakeSince = this.member.now();
-        }
-        this.lastSeen = this.member.now();
+
         this.lease.endLimited();
         boolean leaves = this.member.isDraining();
         this.leavingSince = (leaves && this.leavingSince == Instant.MAX) ? this.member.now() : this.leavingSince;
@@ -262,16 +253,12 @@ public final class QuorumStatus {
 
     /**
      * Return whether the children may keep waiting for the expired lease. A pause that
-     * spans the deadline is followed by time for a renewal.
+     * spans the deadline is followed by time for a renewal, because unread responses may
+     * be waiting.
      */
     private boolean isInGrace() {
-        Instant deadline = this.voterSets.stopDeadline();
-        if (this.voting.isArbitrated()) {
-            Duration window = this.times.percent(200);
-            return !this.member.hasRunFor(window, deadline.minus(window));
-        }
-        return this.member.now().isBefore(deadline)
-                || this.member.now().isBefore(this.awakeSince.plus(this.times.resumeGrace()));
+        Duration window = this.voting.isArbitrated() ? this.times.percent(200) : this.times.resumeGrace();
+        return !this.member.hasRunFor(window, this.voterSets.stopDeadline().minus(window));
     }
 
     /** The periodic renewals are too far apart to notice the deadline in time. */

@@ -219,7 +219,7 @@ public final class RegistryView implements Hub.Registry {
             hash = hash * 31 + claim.member().value().hashCode();
             hash = hash * 31 + claim.epoch();
             hash = hash * 31 + claim.state().ordinal() * 1009L + claim.role().ordinal() * 2003L + claim.incarnation();
-            hash = hash * 31 + Objects.hashCode(claim.error());
+            hash = hash * 31 + Objects.hashCode(claim.error()) + claim.condition().name().hashCode();
         }
         return TextHash.spread(hash);
     }

@@ -31,10 +31,9 @@ public sealed interface RestartDecision {
     /**
      * Return the error to report for the child after this decision.
      * @param reason the reason why the incarnation ended
-     * @param before the previously reported error, or {@code null}
-     * @return the error, or {@code null} if there is none
+     * @return the error, or {@code null} if there is no new one
      */
-    default @Nullable String errorAfter(ExitReason reason, @Nullable String before) {
+    default @Nullable String errorAfter(ExitReason reason) {
         if (this instanceof Park park) {
             return park.error();
         }
@@ -42,7 +41,7 @@ public sealed interface RestartDecision {
             return "its run method returned, and a permanent child is always restarted;"
                     + " set the restart mode to transient if the child may complete";
         }
-        return (reason instanceof ExitReason.Failed failed) ? failed.error() : before;
+        return (reason instanceof ExitReason.Failed failed) ? failed.error() : null;
     }
 
 }

@@ -21,7 +21,6 @@ import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
 import io.processhub.StartResult;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
@@ -209,7 +208,7 @@ public final class ConfiguredChildrenStarter {
         if (error instanceof ChildError.AlreadyExists) {
             this.known++;
         }
-        else if (error.equals(new ChildError.Refused(error.key(), Message.StartResponse.STOPPED))) {
+        else if (error instanceof ChildError.Refused refused && refused.cause() == ChildError.Refused.Cause.STOPPED) {
             this.stopped++;
         }
         else {

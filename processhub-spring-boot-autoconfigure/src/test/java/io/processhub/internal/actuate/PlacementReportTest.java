@@ -3,7 +3,7 @@ package io.processhub.internal.actuate;
 import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.Role;
-import io.processhub.internal.restart.QuarantineMark;
+import io.processhub.internal.restart.Suspicions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,13 +16,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 class PlacementReportTest {
 
     @ParameterizedTest
-    @CsvSource({ "CONFIRMED, FAILED", "DEFERRED, FAILED", "TEMPORARY, FAILED", "WAITING, RESTARTING",
-            "ON_TRIAL, STARTING", "ON_TRIAL, RUNNING" })
-    void suspectIsExplainedByItsMark(QuarantineMark mark, Claim.State state) {
-        String text = mark.text(new MemberId("lost"));
-        Claim claim = new Claim(new MemberId("holder"), 1, Role.ACTIVE, state, 1, text);
+    @CsvSource({ "QUARANTINED, FAILED", "QUARANTINED_UNTIL_JOIN, FAILED", "QUARANTINED_TEMPORARY, FAILED",
+            "AWAITING_TRIAL, RESTARTING", "ON_TRIAL, STARTING", "ON_TRIAL, RUNNING" })
+    void suspectIsExplainedByItsError(Claim.Condition condition, Claim.State state) {
+        Claim.Problem problem = Suspicions.of(condition, new MemberId("lost"));
+        Claim claim = new Claim(new MemberId("holder"), 1, Role.ACTIVE, state, 1, problem);
 
-        assertThat(PlacementReport.explainState(claim)).endsWith(text).doesNotContain("failed too often");
+        assertThat(PlacementReport.explainState(claim)).endsWith(problem.error()).doesNotContain("failed too often");
     }
 
 }

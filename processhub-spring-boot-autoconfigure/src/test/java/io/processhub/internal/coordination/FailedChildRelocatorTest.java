@@ -74,7 +74,9 @@ class FailedChildRelocatorTest {
     @Test
     void childParkedElsewhereIsStartedWhenItMigratesHere() {
         CoordinatorHarness one = CoordinatorHarness.withB();
-        Claim parked = given(OURS, A).claims().getFirst().with(Claim.State.FAILED, 1, "child type: work");
+        Claim parked = given(OURS, A).claims()
+            .getFirst()
+            .with(Claim.State.FAILED, 1, Claim.Problem.of("child type: work"));
         one.receiveRecord(new ChildRecord(OURS, 10, 2, List.of(parked), 7, 0));
         assertThat(one.take(Effect.StartChild.class)).extracting(Effect.StartChild::spec).containsExactly(OURS);
         one.receive(new CoordinatorInput.ChildUp(OURS.key(), 10, 1));
@@ -116,7 +118,7 @@ class FailedChildRelocatorTest {
         one.fails(spec, 11, 1);
         one.completeMapCalls();
         assertThat(one.claimInMap(spec))
-            .isEqualTo(new Claim(A.id(), 11, Role.ACTIVE, Claim.State.RESTARTING, 1, "boom"));
+            .isEqualTo(new Claim(A.id(), 11, Role.ACTIVE, Claim.State.RESTARTING, 1, Claim.Problem.of("boom")));
     }
 
     @Test

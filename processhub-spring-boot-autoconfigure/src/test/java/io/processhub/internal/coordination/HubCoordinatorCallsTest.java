@@ -180,7 +180,7 @@ class HubCoordinatorCallsTest {
      * Return the claim as a start result reports it, before bean creation has completed.
      */
     private static Claim asReported(Claim claim) {
-        return claim.with(Claim.State.STARTING, claim.incarnation(), claim.error());
+        return claim.with(Claim.State.STARTING, claim.incarnation(), claim.problem());
     }
 
     private static ChildRecord row(long removedAt, Claim... claims) {

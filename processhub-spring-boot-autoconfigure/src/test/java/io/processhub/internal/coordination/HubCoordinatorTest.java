@@ -217,7 +217,8 @@ class HubCoordinatorTest {
             one.completeMapCalls();
         }
         String error = "parked after 2 restarts within 4 s: boom";
-        assertThat(one.claimInMap(CHILD)).isEqualTo(new Claim(A.id(), 10, Role.ACTIVE, Claim.State.FAILED, 3, error));
+        assertThat(one.claimInMap(CHILD))
+            .isEqualTo(new Claim(A.id(), 10, Role.ACTIVE, Claim.State.FAILED, 3, Claim.Problem.of(error)));
         assertThat(one.published(ProcessHubEvent.ChildParked.class))
             .containsExactly(new ProcessHubEvent.ChildParked(CHILD.key(), 10, error));
         one.takeAll();
@@ -364,7 +365,7 @@ class HubCoordinatorTest {
 
     private static Claim claim(Claim.State state, int incarnation) {
         String error = "boom";
-        return new Claim(A.id(), 10, Role.ACTIVE, state, incarnation, error);
+        return new Claim(A.id(), 10, Role.ACTIVE, state, incarnation, Claim.Problem.of(error));
     }
 
 }

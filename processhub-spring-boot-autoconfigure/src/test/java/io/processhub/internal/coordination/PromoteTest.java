@@ -60,9 +60,10 @@ class PromoteTest {
 
     @Test
     void unparksThePromotedReplica() {
-        Claim parked = claim(B, 11, Role.PASSIVE).with(Claim.State.FAILED, 3, "boom");
+        Claim parked = claim(B, 11, Role.PASSIVE).with(Claim.State.FAILED, 3, Claim.Problem.of("boom"));
         ChildRecord next = new Promote(KEY, 12, Set.of(A), B, 0, null).apply(row(0, claim(A, 10, Role.ACTIVE), parked));
-        assertThat(next.claimOf(B)).isEqualTo(claim(B, 13, Role.ACTIVE).with(Claim.State.RUNNING, 3, "boom"));
+        assertThat(next.claimOf(B))
+            .isEqualTo(claim(B, 13, Role.ACTIVE).with(Claim.State.RUNNING, 3, Claim.Problem.of("boom")));
     }
 
     @Test

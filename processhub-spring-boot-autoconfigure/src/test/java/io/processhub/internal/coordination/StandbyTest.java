@@ -79,7 +79,7 @@ class StandbyTest {
         this.one.fails(SPEC, 11, 1);
         this.one.tickAfter(Duration.ofSeconds(1));
         assertThat(this.one.take(Effect.StartChild.class)).extracting(Effect.StartChild::claim)
-            .containsExactly(claim(A, 12, Role.ACTIVE).with(Claim.State.RUNNING, 2, "boom"));
+            .containsExactly(claim(A, 12, Role.ACTIVE).with(Claim.State.RUNNING, 2, Claim.Problem.of("boom")));
     }
 
     @Test

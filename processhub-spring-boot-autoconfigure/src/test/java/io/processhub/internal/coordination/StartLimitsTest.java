@@ -19,7 +19,8 @@ import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.MovePause;
 import io.processhub.internal.protocol.StallStep;
-import io.processhub.internal.restart.QuarantineMark;
+import io.processhub.internal.restart.Suspicions;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -147,12 +148,12 @@ class StartLimitsTest {
 
     @Test
     void nextTrialWaitsUntilTheSuspectHasStarted() {
-        String mark = QuarantineMark.WAITING.text(new MemberId("lost#boot"));
+        Claim.Problem mark = Suspicions.of(Claim.Condition.AWAITING_TRIAL, new MemberId("lost#boot"));
         assign(CHILD, mark);
         assign(OWN.get(1), mark);
         pass(60);
-        assertThat(OWN.subList(0, 2)).extracting((spec) -> QuarantineMark.of(this.one.claimInMap(spec).error()))
-            .containsExactly(QuarantineMark.ON_TRIAL, QuarantineMark.WAITING);
+        assertThat(OWN.subList(0, 2)).extracting((spec) -> this.one.claimInMap(spec).condition())
+            .containsExactly(Claim.Condition.ON_TRIAL, Claim.Condition.AWAITING_TRIAL);
         assertThat(permit(2)).hasSize(1);
     }
 
@@ -175,8 +176,8 @@ class StartLimitsTest {
         assertThat(this.one.sent(C, Message.StartPermitRequest.class)).isEmpty();
     }
 
-    private void assign(ChildSpec spec, String error) {
-        Claim claim = new Claim(A.id(), 10, Role.ACTIVE, Claim.State.RUNNING, 1, error);
+    private void assign(ChildSpec spec, Claim.@Nullable Problem problem) {
+        Claim claim = new Claim(A.id(), 10, Role.ACTIVE, Claim.State.RUNNING, 1, problem);
         this.one.receiveRecord(new ChildRecord(spec, 10, 1, List.of(claim), 7, 0));
     }
 

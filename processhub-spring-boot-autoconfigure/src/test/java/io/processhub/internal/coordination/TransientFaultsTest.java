@@ -166,8 +166,8 @@ class TransientFaultsTest {
         assertThat(one.inMap(OURS)).isEqualTo(tombstone);
         assertThat(one.take(Effect.StartChild.class)).isEmpty();
         assertThat(one.sent(B, Message.StartResponse.class)).singleElement()
-            .satisfies((answer) -> assertThat(answer.errors())
-                .containsExactly(new ChildError.Refused(OURS.key(), Message.StartResponse.STOPPED)));
+            .satisfies((answer) -> assertThat(answer.errors()).containsExactly(new ChildError.Refused(OURS.key(),
+                    "it was stopped before its start was answered", ChildError.Refused.Cause.STOPPED)));
     }
 
     @Test

@@ -170,9 +170,10 @@ class RegistryCommandTest {
 
         @Test
         void unparksAChildAndKeepsItsError() {
-            Claim parked = claim(A, 10).with(Claim.State.FAILED, 4, "boom");
+            Claim parked = claim(A, 10).with(Claim.State.FAILED, 4, Claim.Problem.of("boom"));
             Claim moved = new Transfer(KEY, A, 10, B, 0).apply(row(10, 5, 0, parked)).claimOf(B);
-            assertThat(moved).isEqualTo(new Claim(B, 11, Role.ACTIVE, Claim.State.RUNNING, 1, "boom"));
+            assertThat(moved)
+                .isEqualTo(new Claim(B, 11, Role.ACTIVE, Claim.State.RUNNING, 1, Claim.Problem.of("boom")));
         }
 
         @Test
@@ -210,8 +211,10 @@ class RegistryCommandTest {
 
         @Test
         void recordsTheStateOfAReplica() {
-            ChildRecord updated = new Update(KEY, A, 10, Claim.State.RESTARTING, 2, "boom").apply(HELD_BY_A);
-            assertThat(updated).isEqualTo(row(10, 6, 0, claim(A, 10).with(Claim.State.RESTARTING, 2, "boom")));
+            ChildRecord updated = new Update(KEY, A, 10, Claim.State.RESTARTING, 2, Claim.Problem.of("boom"))
+                .apply(HELD_BY_A);
+            assertThat(updated)
+                .isEqualTo(row(10, 6, 0, claim(A, 10).with(Claim.State.RESTARTING, 2, Claim.Problem.of("boom"))));
         }
 
         @Test
@@ -221,9 +224,11 @@ class RegistryCommandTest {
 
         @Test
         void doesNothingWithoutTheClaim() {
-            assertThat(new Update(KEY, B, 10, Claim.State.FAILED, 1, "x").apply(HELD_BY_A)).isSameAs(HELD_BY_A);
-            assertThat(new Update(KEY, A, 9, Claim.State.FAILED, 1, "x").apply(HELD_BY_A)).isSameAs(HELD_BY_A);
-            assertThat(new Update(KEY, A, 10, Claim.State.FAILED, 1, "x").apply(null)).isNull();
+            assertThat(new Update(KEY, B, 10, Claim.State.FAILED, 1, Claim.Problem.of("x")).apply(HELD_BY_A))
+                .isSameAs(HELD_BY_A);
+            assertThat(new Update(KEY, A, 9, Claim.State.FAILED, 1, Claim.Problem.of("x")).apply(HELD_BY_A))
+                .isSameAs(HELD_BY_A);
+            assertThat(new Update(KEY, A, 10, Claim.State.FAILED, 1, Claim.Problem.of("x")).apply(null)).isNull();
         }
 
         @Test

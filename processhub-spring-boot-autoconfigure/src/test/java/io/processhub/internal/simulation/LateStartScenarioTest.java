@@ -70,7 +70,8 @@ class LateStartScenarioTest {
                 () -> stage.simulation().alive().stream().allMatch((node) -> isGone(node, key)));
         stage.advance(10_000);
         assertThat(stage.simulation().alive()).allMatch((node) -> isGone(node, key));
-        assertThat(client.errors()).containsExactly(new ChildError.Refused(key, Message.StartResponse.STOPPED));
+        assertThat(client.errors()).containsExactly(new ChildError.Refused(key,
+                "it was stopped before its start was answered", ChildError.Refused.Cause.STOPPED));
     }
 
     /** The first recipient may still execute the request. */

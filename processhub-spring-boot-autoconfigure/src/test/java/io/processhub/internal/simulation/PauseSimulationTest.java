@@ -12,7 +12,6 @@ import io.processhub.MigrationStrategy;
 import io.processhub.UpdateResult;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Ending;
-import io.processhub.internal.protocol.Pauses;
 import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;
 import io.processhub.partition.Divergence;
@@ -127,8 +126,9 @@ class PauseSimulationTest {
             cluster.advance(8000);
             simulation.sides().heal();
             cluster.advance(20_000);
-            assertThat(setPaused(cluster, cluster.b(), key, false).errors())
-                .containsExactly(new ChildError.Refused(key, Pauses.STILL_DECLARED));
+            assertThat(setPaused(cluster, cluster.b(), key, false).errors()).singleElement()
+                .isInstanceOfSatisfying(ChildError.Refused.class,
+                        (refused) -> assertThat(refused.cause()).isEqualTo(ChildError.Refused.Cause.DECLARED_PAUSE));
             cluster.advance(1000);
             assertPausedEverywhere(cluster, key);
             simulation.client().declarePaused(cluster.b(), key, false);

@@ -14,7 +14,6 @@ import io.processhub.Json;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RestartPolicy;
 import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Replication;
@@ -314,7 +313,7 @@ class QuarantineSimulationTest {
                 .as(() -> "members crashed by the culprit:\n" + String.join("\n", this.simulation.trace()))
                 .isEqualTo(expectedCrashes);
             assertThat(active()).containsExactlyInAnyOrderElementsOf(HEALTHY.stream().map(ChildSpec::key).toList());
-            assertThat(claim(CULPRIT.key())).matches(QuarantineMark::isQuarantined);
+            assertThat(claim(CULPRIT.key())).matches(Claim::isQuarantined);
         }
 
     }

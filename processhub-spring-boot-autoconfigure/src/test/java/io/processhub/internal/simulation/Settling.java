@@ -7,7 +7,6 @@ import java.util.List;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.support.LongRun;
 
 /**
@@ -199,7 +198,7 @@ final class Settling {
         for (SimNode node : this.simulation.alive()) {
             for (ChildRecord row : node.view().list(node.id(), "", Integer.MAX_VALUE)) {
                 Claim claim = row.claimOf(node.id());
-                if (claim != null && QuarantineMark.isQuarantined(claim)) {
+                if (claim != null && claim.isQuarantined()) {
                     node.signal(new CoordinatorInput.Restart(row.key(), node.id(), claim.epoch()));
                     found = true;
                 }
@@ -213,7 +212,7 @@ final class Settling {
             .stream()
             .flatMap((node) -> node.view().list(node.id(), "", Integer.MAX_VALUE).stream())
             .flatMap((row) -> row.claims().stream())
-            .anyMatch((claim) -> QuarantineMark.of(claim.error()) != null);
+            .anyMatch((claim) -> claim.condition().isSuspect());
     }
 
     /** The move of a probe can be pending although every child is on its owner. */

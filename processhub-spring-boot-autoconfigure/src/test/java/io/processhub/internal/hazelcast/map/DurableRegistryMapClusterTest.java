@@ -279,7 +279,8 @@ class DurableRegistryMapClusterTest {
             .filter((i) -> RegistryBucket.of(key(i)) != RegistryBucket.of(key(0)))
             .findFirst()
             .orElseThrow();
-        commands.add(new RegistryCommand.Update(key(other), HOLDER, 2048, Claim.State.RESTARTING, 2, "x"));
+        commands.add(
+                new RegistryCommand.Update(key(other), HOLDER, 2048, Claim.State.RESTARTING, 2, Claim.Problem.of("x")));
         RejectedCommandsException refused = refusal(commands);
         assertThat(refused.reasons()).containsOnlyKeys(key(0));
         assertThat(refused.records().get(0)).isNull();

@@ -1,0 +1,255 @@
+package io.processhub.internal.restart;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+
+import io.processhub.ChildKey;
+import io.processhub.Claim;
+import io.processhub.Claim.Condition;
+import io.processhub.Claim.Problem;
+import io.processhub.RestartPolicy;
+import io.processhub.Role;
+import io.processhub.restart.ExitReason;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes the {@link Condition} of one replica from its starts, heartbeats and exits. It
+ * is the only definition of whether a child has worked, keeps failing or has recovered.
+ * <p>
+ * Failures in the active role belong to the child, and are shared with its standbys.
+ * Failures as a standby belong to this replica alone.
+ */
+public final class ReplicaCondition {
+
+    /** How long a child without heartbeats must be active to show that it works. */
+    private static final Duration WORKING_TIME = Duration.ofSeconds(10);
+
+    /** The minimum time after which a restarted child is considered to have recovered. */
+    private static final Duration RECOVERY = Duration.ofSeconds(2);
+
+    /** A child that fails sooner has not worked, even if it has sent a heartbeat. */
+    private static final Duration MIN_RUN = Duration.ofSeconds(1);
+
+    /**
+     * A child that has not failed for this long, in addition to its policy's window and
+     * backoff, has had a healthy run on some member.
+     */
+    private static final Duration EXPIRY = Duration.ofMinutes(2);
+
+    /** The number of failures after which a child counts as failing repeatedly. */
+    private static final int REPEATED = 3;
+
+    /** A run that lasts this long ends any series of failures. */
+    private static final Duration STABLE_RUN = Duration.ofMinutes(10);
+
+    private final long seed;
+
+    private RestartPolicy policy;
+
+    private Role role;
+
+    private @Nullable Problem problem;
+
+    /**
+     * Since when the instance has run in its role, or {@code null} while its bean is
+     * being created and its state is being loaded.
+     */
+    private @Nullable Instant runningSince;
+
+    private boolean sendsHeartbeats;
+
+    /** Whether the instance has sent a heartbeat since it became active. */
+    private boolean heartbeat;
+
+    /** Whether the backoff has grown several times, and no instance has started since. */
+    private boolean backingOff;
+
+    /** Created by the first failure. */
+    private @Nullable Failures failures;
+
+    /** Continue from the condition that a claim has brought to this member. */
+    public ReplicaCondition(ChildKey key, Claim claim, RestartPolicy policy) {
+        this.seed = key.value().hashCode();
+        this.policy = policy;
+        this.role = claim.role();
+        this.problem = claim.problem();
+    }
+
+    private final class Failures {
+
+        private final RestartHistory standby = new RestartHistory(policy(), ReplicaCondition.this.seed);
+
+        private RestartHistory active = new RestartHistory(policy(), ReplicaCondition.this.seed);
+
+        private Instant last = Instant.EPOCH;
+
+        /**
+         * How many runs have failed although they were long enough to reset the backoff.
+         */
+        private int relapses;
+
+        private Duration lastRelapse = Duration.ZERO;
+
+    }
+
+    private Failures failures() {
+        if (this.failures == null) {
+            this.failures = new Failures();
+        }
+        return this.failures;
+    }
+
+    private RestartHistory history() {
+        return (this.role == Role.ACTIVE) ? failures().active : failures().standby;
+    }
+
+    public RestartPolicy policy() {
+        return this.policy;
+    }
+
+    public @Nullable Problem problem() {
+        return this.problem;
+    }
+
+    /** Set or clear a problem that does not follow from this replica's runs. */
+    public void setProblem(@Nullable Problem problem) {
+        this.problem = problem;
+    }
+
+    /** Apply a policy, and discard the restart history. */
+    public void reset(RestartPolicy policy) {
+        this.policy = policy;
+        this.failures = null;
+        this.backingOff = false;
+    }
+
+    /** Record that a new instance is being created. */
+    public void starting() {
+        this.runningSince = null;
+        this.heartbeat = false;
+        this.backingOff = false;
+    }
+
+    public void up(Instant now, boolean sendsHeartbeats) {
+        this.runningSince = now;
+        this.sendsHeartbeats = sendsHeartbeats;
+    }
+
+    /** Return whether the latest instance has begun to run. */
+    public boolean isUp() {
+        return this.runningSince != null;
+    }
+
+    public void heartbeat() {
+        this.heartbeat = true;
+    }
+
+    /** Take the role of a claim. A promoted standby also takes its problem. */
+    public void follow(Claim claim, Instant now) {
+        if (claim.role() == Role.ACTIVE && this.role == Role.PASSIVE) {
+            this.runningSince = isUp() ? now : null;
+            this.heartbeat = false;
+            this.problem = (claim.problem() != null) ? claim.problem() : this.problem;
+            Duration expiry = EXPIRY.plus(this.policy.backoff().max().multipliedBy(2));
+            if (this.failures != null
+                    && Duration.between(this.failures.last, now).minus(expiry).compareTo(this.policy.within()) > 0) {
+                this.failures = null;
+            }
+        }
+        this.role = claim.role();
+    }
+
+    /** Return the history of the active role, for the standbys. */
+    public RestartSummary summary(Instant now) {
+        return failures().active.summary(now);
+    }
+
+    /** Continue the history of the active replica on another member. */
+    public void adopt(RestartSummary history, Instant now) {
+        failures().active = new RestartHistory(this.policy, this.seed, history, now);
+        failures().last = now;
+    }
+
+    /** Record that the instance has ended by itself, and decide what happens next. */
+    public RestartDecision exited(ExitReason reason, Instant now) {
+        Duration run = runTime(now);
+        // With heartbeats, a run counts as long enough for any policy, or not at all.
+        Instant since = !needsHeartbeat() ? now.minus(run) : hasWorked(now) ? Instant.EPOCH : now;
+        failures().last = now;
+        RestartDecision decision = history().onExit(reason, since, now);
+        String error = decision.errorAfter(reason);
+        boolean restarts = decision instanceof RestartDecision.Restart;
+        boolean healthyRun = history().consecutiveRestarts() == 1;
+        boolean failed = restarts && reason instanceof ExitReason.Failed;
+        if (failed && healthyRun) {
+            failures().relapses = (run.compareTo(STABLE_RUN) < 0) ? failures().relapses + 1 : 0;
+            failures().lastRelapse = run;
+        }
+        this.backingOff = restarts && history().consecutiveRestarts() >= REPEATED;
+        if (this.backingOff || failed && failures().relapses >= REPEATED) {
+            this.problem = healthyRun
+                    ? new Problem(Condition.RELAPSING, "Failing repeatedly after healthy runs: " + error, null)
+                    : new Problem(Condition.FAILING, "Failing repeatedly: " + error, null);
+        }
+        else if (error != null) {
+            this.problem = Problem.of(error);
+        }
+        return decision;
+    }
+
+    /** Return whether the replica has failed so often that a standby should take over. */
+    public boolean isBackingOff() {
+        return this.backingOff;
+    }
+
+    private boolean needsHeartbeat() {
+        return this.sendsHeartbeats && this.role == Role.ACTIVE;
+    }
+
+    /** Return how long the instance has run in its role. */
+    public Duration runTime(Instant now) {
+        return (this.runningSince != null) ? Duration.between(this.runningSince, now) : Duration.ZERO;
+    }
+
+    private boolean hasRunFor(Duration time, Instant now) {
+        return runTime(now).compareTo(time) >= 0;
+    }
+
+    /**
+     * Return whether a running instance has shown that it works: by a heartbeat if its
+     * type sends those, and otherwise by the time for which it has been active.
+     */
+    public boolean hasWorked(Instant now) {
+        return this.role == Role.ACTIVE
+                && (needsHeartbeat() ? this.heartbeat && hasRunFor(MIN_RUN, now) : hasRunFor(WORKING_TIME, now));
+    }
+
+    /**
+     * Return whether an instance that ends has worked. A permanent child may return after
+     * each round of its work, and counts as running well if a round is long enough.
+     */
+    public boolean hasWorked(Instant now, ExitReason reason) {
+        return hasWorked(now) || RestartHistory.isDone(this.policy, reason) || reason instanceof ExitReason.Completed
+                && (this.sendsHeartbeats ? this.heartbeat : hasRunFor(RECOVERY, now));
+    }
+
+    /** Return how long an instance must run to outlast those that have failed. */
+    public Duration recoveryTime() {
+        Failures known = this.failures;
+        return (known == null) ? RECOVERY : Collections.max(List.of(RECOVERY,
+                (known.relapses >= REPEATED) ? known.lastRelapse.multipliedBy(2) : history().recoveryTime()));
+    }
+
+    /**
+     * Clear the problem if the running instance has overcome it, and return whether so.
+     */
+    public boolean tryRecover(Instant now) {
+        boolean recovered = this.problem != null && !this.problem.condition().isSuspect()
+                && (!needsHeartbeat() || this.heartbeat) && hasRunFor(recoveryTime(), now);
+        this.problem = recovered ? null : this.problem;
+        return recovered;
+    }
+
+}
