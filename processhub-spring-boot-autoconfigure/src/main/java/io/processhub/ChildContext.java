@@ -187,8 +187,8 @@ public interface ChildContext<A extends @Nullable Object> {
      * a {@linkplain #save save}.
      * @param time the time of the alarm; a time in the past is due at once
      * @throws ChildStateException if the child does not implement {@link AlarmListener}
-     * or is not the only active replica, if a member of the cluster is too old to support
-     * alarms, or if this method waits and the write is not confirmed
+     * or is not the only active replica, or if this method waits and the write is not
+     * confirmed
      */
     void setAlarm(Instant time);
 

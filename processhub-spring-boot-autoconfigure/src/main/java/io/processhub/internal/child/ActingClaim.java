@@ -1,6 +1,7 @@
 package io.processhub.internal.child;
 
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -75,18 +76,12 @@ public final class ActingClaim {
 
     private volatile StateLoader loader;
 
-    /** The epoch under which {@link #loader} opens the state. */
-    private volatile long loaderEpoch;
-
     private volatile StateBinding state;
 
     /**
      * The claim that was received last. During a promotion, it has not taken effect yet.
      */
     private Claim latest;
-
-    /** The claim that is currently in effect. */
-    private Claim currentClaim;
 
     /** The epoch to which {@link #limitedUntil} applies. */
     private long limitedEpoch;
@@ -116,12 +111,12 @@ public final class ActingClaim {
         this.executionState = executionState;
         this.onClaimApplied = onClaimApplied;
         this.latest = start.claim();
-        this.currentClaim = start.claim();
+
         this.child = new StateBinding.Child(host.member().hubId(), this.spec.key(), this.spec.type(),
                 host.checkpoints(), host.monitor().failures(), deleted);
         this.state = new StateBinding(this.child);
         this.loader = loaderFor(start.claim());
-        this.loaderEpoch = start.claim().epoch();
+
     }
 
     private StateLoader loaderFor(Claim claim) {
@@ -222,7 +217,6 @@ public final class ActingClaim {
             if (hasState(claim)) {
                 if (claim.epoch() != this.start.epoch()) {
                     this.loader = loaderFor(claim);
-                    this.loaderEpoch = claim.epoch();
                 }
                 this.state = bind(built, this.loader);
                 if (this.state instanceof HandoverBinding handover) {
@@ -238,35 +232,23 @@ public final class ActingClaim {
     }
 
     /**
-     * Switch to another claim without blocking, and cancel any promotion in progress. If
-     * the new claim promotes a standby, it takes effect once the state has been loaded.
+     * Switch to another claim without blocking. If it promotes a standby, it takes effect
+     * once the state has been loaded, and no further claim follows.
      */
     public synchronized void changeClaim(Claim claim) {
         limit(claim);
-        cancelPromotion();
         if (this.closed) {
             return;
         }
+        boolean promotes = this.latest.role() == Role.PASSIVE && hasState(claim);
         this.latest = claim;
-        if (this.currentClaim.role() == Role.PASSIVE && hasState(claim)) {
+        if (promotes) {
             this.promoting = Threads.virtual("processhub-promote-" + LogText.inLine(this.spec.key()))
                 .start(() -> promote(claim));
         }
         else {
-            applyClaim(claim);
+            this.onClaimApplied.accept(claim);
         }
-    }
-
-    private void cancelPromotion() {
-        if (this.promoting != null) {
-            this.promoting.interrupt();
-            this.promoting = null;
-        }
-    }
-
-    private void applyClaim(Claim claim) {
-        this.currentClaim = claim;
-        this.onClaimApplied.accept(claim);
     }
 
     private void promote(Claim claim) {
@@ -274,7 +256,7 @@ public final class ActingClaim {
                 this.host.transactionOwner(this.executionState::holdsClaim));
         try (Execution _ = new Execution(Kind.ROLE_CHANGE, owner, "its promotion to the active replica").begin()) {
             synchronized (this.lock) {
-                if (isLatest(claim)) {
+                if (isOpen()) {
                     loadAndPromote(claim);
                 }
             }
@@ -283,7 +265,7 @@ public final class ActingClaim {
             log.debug("Promotion of child {} was canceled before it completed.", this.spec.key());
         }
         catch (RuntimeException | Error ex) {
-            if (isLatest(claim)) {
+            if (isOpen()) {
                 log.warn(
                         "Failed to restore the state of child {} while promoting it to the active replica. Restarting the child.",
                         this.spec.key(), ex);
@@ -297,8 +279,8 @@ public final class ActingClaim {
         }
     }
 
-    private synchronized boolean isLatest(Claim claim) {
-        return !this.closed && this.latest == claim;
+    private synchronized boolean isOpen() {
+        return !this.closed;
     }
 
     /**
@@ -308,7 +290,7 @@ public final class ActingClaim {
      */
     private void loadAndPromote(Claim claim) throws InterruptedException {
         ChildTypes.Instance instance = this.built;
-        if (instance == null || this.state.state() != null && this.loaderEpoch == claim.epoch()) {
+        if (instance == null || this.state.state() != null) {
             completePromotion(this.loader, this.state, claim);
             return;
         }
@@ -321,11 +303,10 @@ public final class ActingClaim {
     }
 
     private synchronized void completePromotion(StateLoader source, StateBinding next, Claim claim) {
-        if (isLatest(claim)) {
+        if (isOpen()) {
             this.loader = source;
-            this.loaderEpoch = claim.epoch();
             this.state = next;
-            applyClaim(claim);
+            this.onClaimApplied.accept(claim);
         }
     }
 
@@ -335,7 +316,7 @@ public final class ActingClaim {
      */
     synchronized void interrupt() {
         this.closed = true;
-        cancelPromotion();
+        Optional.ofNullable(this.promoting).ifPresent(Thread::interrupt);
     }
 
     /**

@@ -319,8 +319,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             .observer()
             .send(this.host.member().hubId(), key(), operation);
         LocalTask task = new LocalTask(kind, state().child(), operation,
-                (sending != null) ? sending.context() : Map.of(), action, this::hasActiveRole, retried,
-                new CompletableFuture<>());
+                (sending != null) ? sending.context() : Map.of(), action, retried, new CompletableFuture<>());
         if (sending != null) {
             task.executed().thenRun(() -> sending.ending().end(null));
         }

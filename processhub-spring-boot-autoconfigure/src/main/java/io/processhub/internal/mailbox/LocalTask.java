@@ -2,7 +2,6 @@ package io.processhub.internal.mailbox;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.processhub.ChildCallException;
@@ -14,13 +13,11 @@ import io.processhub.internal.transaction.StateBinding;
  * An alarm, an event listener, a scheduled method or a passivation. If the child ends
  * first, the task is dropped rather than executed after the restart.
  *
- * @param allowed whether the child has the active role
  * @param executed completes with {@code true} if the action was run, and otherwise with
  * {@code false}
  */
 public record LocalTask(Kind kind, StateBinding.Child child, String method, Map<String, String> context,
-        Consumer<Object> action, BooleanSupplier allowed, boolean isRetried,
-        CompletableFuture<Boolean> executed) implements MailboxWork {
+        Consumer<Object> action, boolean isRetried, CompletableFuture<Boolean> executed) implements MailboxWork {
 
     @Override
     public ChildKey key() {

@@ -29,10 +29,6 @@ final class TaskExecution extends MailboxExecution {
             return;
         }
         began(this.callee.owner().gate().child().begin(this.task.method(), this.callee.isConcurrent(), null));
-        if (!this.task.allowed().getAsBoolean()) {
-            this.task.drop();
-            skip();
-        }
     }
 
     @Override

@@ -27,8 +27,7 @@ import org.slf4j.Logger;
  * commits such a change sends a hint to all workers, because the receiver may be moving.
  * A worker that runs a matching message confirms the hint in the database. A late or
  * rolled-back hint therefore cancels nothing. A periodic check of the slow attempts
- * covers lost hints, and members of versions that send none. Thread-safe; no method
- * blocks.
+ * covers lost hints. Thread-safe; no method blocks.
  */
 public final class MessageCancellations {
 

@@ -26,10 +26,7 @@ public sealed interface ErasureMessage extends Message {
          */
         RUN,
 
-        /**
-         * Like {@link #RUN}, but only count. A version that does not know this step
-         * ignores the request, whereas it would ignore a flag and erase.
-         */
+        /** Like {@link #RUN}, but only count. */
         PREVIEW
 
     }

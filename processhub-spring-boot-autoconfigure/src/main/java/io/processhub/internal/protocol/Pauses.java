@@ -5,8 +5,7 @@ import io.processhub.ChildSpec;
 
 /**
  * Distinguishes the two reasons for {@link ChildRecord#isPaused()}. Registry commands and
- * digests consider only a requested pause, because they must have the same result on a
- * member that does not know declared pauses. A member that is granted a claim despite a
+ * digests consider only a requested pause. A member that is granted a claim despite a
  * declared pause releases it without starting the child.
  */
 public final class Pauses {

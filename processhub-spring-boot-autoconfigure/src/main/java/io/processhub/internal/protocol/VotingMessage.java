@@ -41,14 +41,13 @@ public sealed interface VotingMessage extends Message {
      * @param base the version on which the changes are based, or -1 if they list all held
      * children
      * @param changes the epochs of the held children, with 0 for released ones
-     * @param lease the sender's lease duration, if it waits that long after evicting a
-     * member, as it does under an arbiter
+     * @param lease the sender's lease duration, for which it waits after an eviction
      * @param extension the longer lease that the sender needs because it is slow, or zero
      * @param awaitsArbiter whether the sender could not vote yet if it became a voter,
      * because it has not read the arbiter's record
      */
     record LeaseRequest(MemberId holder, String replyTo, long sequence, Term term, @Nullable VoterSet voterSet,
-            long version, long base, Map<ChildKey, Long> changes, @Nullable Duration lease, Duration extension,
+            long version, long base, Map<ChildKey, Long> changes, Duration lease, Duration extension,
             boolean awaitsArbiter) implements VotingMessage {
 
         public LeaseRequest {
@@ -69,12 +68,10 @@ public sealed interface VotingMessage extends Message {
      * long, plus a margin for clock drift.
      * @param provisional whether the voter has recorded the request although it is still
      * reading the grants of the others
-     * @param extension the longer lease that the voter has promised, or zero. It is
-     * {@code null} unless the voter waits for its lease duration after evicting a member.
+     * @param extension the longer lease that the voter has promised, or zero
      */
     record LeaseResponse(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Long> contested,
-            VoterStatus status, Duration lease, boolean provisional,
-            @Nullable Duration extension) implements VotingMessage {
+            VoterStatus status, Duration lease, boolean provisional, Duration extension) implements VotingMessage {
 
         public LeaseResponse {
             contested = copy(contested);

@@ -21,8 +21,8 @@ import io.processhub.Member;
  * owners in one zone, it is called again to rank all members. Replacements come only from
  * that ranking, so the strategy's restrictions still apply.
  * <p>
- * Zones are ignored unless all members have one, because a member without a zone may run
- * a version that would select different owners.
+ * Zones are ignored unless all members have one, because a member without a zone may be
+ * in any of them.
  *
  * @param strategy the delegate
  */

@@ -167,8 +167,9 @@ final class ArbiterVoting extends Voting {
         VoterSet present = voterSet();
         Instant now = member().now();
         for (MemberId voter : (present != null) ? present.admitted().values() : List.<MemberId>of()) {
-            if (!next.hasVoter(voter) && this.table.wasSilent(voter, this.times.removalTimeout().dividedBy(2), now)) {
-                this.table.awaitStop(voter, now.plus(this.times.reservationTimeout()).plus(LeaseTimes.STOP_TIME));
+            if (!next.hasVoter(voter)) {
+                this.table.awaitStop(voter, now.minus(this.times.removalTimeout().dividedBy(2)),
+                        now.plus(this.times.reservationTimeout()).plus(LeaseTimes.STOP_TIME));
             }
         }
     }

@@ -232,16 +232,15 @@ public final class GrantTable {
         holder.activeUntil = later(holder.activeUntil, later(now.plus(this.reservationTimeout), holder.extendedUntil));
     }
 
-    /** Reserve a silent member's children until it has had time to stop them. */
-    void awaitStop(MemberId member, Instant until) {
+    /**
+     * Reserve a member's children until it has had time to stop them, provided that it
+     * has been silent since a given time.
+     */
+    void awaitStop(MemberId member, Instant silentSince, Instant until) {
         Holder holder = holder(member);
-        holder.activeUntil = later(holder.activeUntil, until);
-    }
-
-    /** Return whether a member's last renewal was long before the given time. */
-    boolean wasSilent(MemberId member, Duration silence, Instant time) {
-        Instant renewedAt = lastRenewal(member);
-        return !renewedAt.equals(Instant.MIN) && renewedAt.plus(silence).isBefore(time);
+        if (holder.renewedAt.isAfter(Instant.MIN) && holder.renewedAt.isBefore(silentSince)) {
+            holder.activeUntil = later(holder.activeUntil, until);
+        }
     }
 
     /** Reserve a slow member's children for a longer lease. */

@@ -153,18 +153,17 @@ public final class Lease {
     }
 
     /** Return whether a voter has reported how long it waits after an eviction. */
-    boolean awaitsEvicted(MemberId voter) {
+    boolean isKnown(MemberId voter) {
         Peer peer = this.peers.get(voter);
-        return peer != null && peer.awaitsEvicted;
+        return peer != null && peer.known;
     }
 
     /** Learn a member's lease duration from its request, before it becomes a voter. */
     void observe(VotingMessage.LeaseRequest request) {
-        Duration lease = request.lease();
-        if (lease != null && this.voting.isArbitrated()) {
+        if (this.voting.isArbitrated()) {
             Peer peer = this.peers.computeIfAbsent(request.holder(), (id) -> new Peer(this.member));
-            peer.lease = lease;
-            peer.awaitsEvicted = true;
+            peer.lease = request.lease();
+            peer.known = true;
 
         }
     }
@@ -311,7 +310,7 @@ public final class Lease {
         VoterSet voterSet = this.voting.voterSet();
         Term admission = (voterSet != null) ? voterSet.admission(this.member.self()) : null;
         return voterSet != null && admission != null && voterSet.isArbitrated() && isConfirmedAsVoter(admission)
-                && allAwaitEvicted(voterSet);
+                && areAllKnown(voterSet);
     }
 
     /**
@@ -335,8 +334,8 @@ public final class Lease {
         return !admission.isAfter(this.confirmedIn);
     }
 
-    boolean allAwaitEvicted(VoterSet voterSet) {
-        return LiveVoterSelector.voters(voterSet).keySet().stream().allMatch(this::awaitsEvicted);
+    boolean areAllKnown(VoterSet voterSet) {
+        return LiveVoterSelector.voters(voterSet).keySet().stream().allMatch(this::isKnown);
     }
 
     private void extendTo(Instant end) {
@@ -382,9 +381,9 @@ public final class Lease {
             peer.timedSentAt = this.member.now();
         }
         this.member.send(voter.node(),
-                new VotingMessage.LeaseRequest(this.member.self(), this.member.node(), sequence, voterSet.term(),
-                        known ? null : voterSet, this.holdings.version(), base, changes,
-                        this.voting.isArbitrated() ? this.times.duration() : null, this.voting.isArbitrated()
+                new VotingMessage.LeaseRequest(
+                        this.member.self(), this.member.node(), sequence, voterSet.term(), known ? null : voterSet,
+                        this.holdings.version(), base, changes, this.times.duration(), this.voting.isArbitrated()
                                 ? this.extension.wanted(shortestTimes().voted(), this.member.now()) : Duration.ZERO,
                         this.voting.awaitsArbiter()));
     }
@@ -405,7 +404,7 @@ public final class Lease {
             round.confirmers().add(answer.voter());
         }
         round.votes().put(answer.voter().address(), answer.lease());
-        round.extensions().add(Objects.requireNonNullElse(answer.extension(), Duration.ZERO));
+        round.extensions().add(answer.extension());
         answer.contested().keySet().forEach((key) -> round.contested().merge(key, 1, Integer::sum));
         count(round);
     }
@@ -416,7 +415,7 @@ public final class Lease {
         peer.respondedAt = this.member.now();
         peer.askedAt = null;
         peer.lease = answer.lease();
-        peer.awaitsEvicted = answer.extension() != null;
+        peer.known = true;
         peer.provisional = answer.provisional();
         peer.term = answer.status().term();
         if (answer.status().knowledge() == VotingMessage.Knowledge.ALL) {

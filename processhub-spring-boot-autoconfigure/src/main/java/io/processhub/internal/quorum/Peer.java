@@ -37,8 +37,8 @@ final class Peer {
     /** When the first request since the last response was sent. */
     @Nullable Instant askedAt;
 
-    /** Whether the voter waits for {@link #lease} after it has evicted a member. */
-    boolean awaitsEvicted;
+    /** Whether the voter has reported its {@link #lease}. */
+    boolean known;
 
     /** The voter's own lease duration, or the maximum until it has reported one. */
     Duration lease = LeaseTimes.MAX_DURATION;

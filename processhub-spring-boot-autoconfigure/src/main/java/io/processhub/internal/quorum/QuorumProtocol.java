@@ -249,9 +249,8 @@ public final class QuorumProtocol {
      */
     private void awaitIfSilent(MemberId departed) {
         Duration timeout = this.times.removalTimeout();
-        if (this.table.wasSilent(departed, timeout.dividedBy(2), this.member.membership().departure(departed))) {
-            this.table.awaitStop(departed, this.table.lastRenewal(departed).plus(timeout));
-        }
+        this.table.awaitStop(departed, this.member.membership().departure(departed).minus(timeout.dividedBy(2)),
+                this.table.lastRenewal(departed).plus(timeout));
     }
 
     /**

@@ -81,7 +81,7 @@ final class Resignations {
         // Until this member has resigned, its death would suspend all children.
         boolean due = !arbiterAvailable
                 || this.member.hasRunFor(this.times.duration().multipliedBy(DELAY_LEASES), this.leavingSince);
-        if (!hasResigned() && due && !reliesOnCommits() && this.lease.allAwaitEvicted(present) && hasSuccessor(present)
+        if (!hasResigned() && due && !reliesOnCommits() && this.lease.areAllKnown(present) && hasSuccessor(present)
                 && !hasBoundOthers(present)) {
             this.voting.resign(this.member.self());
             this.resignedAt = this.member.now();
@@ -115,7 +115,7 @@ final class Resignations {
         return this.member.membership()
             .others()
             .stream()
-            .filter((other) -> this.lease.awaitsEvicted(other.id()) && !this.informed.contains(other.id()));
+            .filter((other) -> this.lease.isKnown(other.id()) && !this.informed.contains(other.id()));
     }
 
     /** Return whether this member has resigned, and need not wait for the others. */

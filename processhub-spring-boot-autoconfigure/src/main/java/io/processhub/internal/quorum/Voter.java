@@ -49,7 +49,7 @@ final class Voter {
         boolean counts = (voting.mayVote() || provisional) && voting.term().equals(request.term());
         Map<ChildKey, Long> contested = counts ? this.table.renew(request, this.member.now()) : null;
         Duration extension = voting.promise((contested != null) ? request.extension() : Duration.ZERO);
-        if (extension != null && extension.isPositive()) {
+        if (extension.isPositive()) {
             this.table.extend(request.holder(), extension, this.member.now());
         }
         this.member.send(request.replyTo(), new VotingMessage.LeaseResponse(this.member.self(), request.sequence(),

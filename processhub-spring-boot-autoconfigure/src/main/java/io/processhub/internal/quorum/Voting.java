@@ -179,12 +179,9 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
         return false;
     }
 
-    /**
-     * Return how much of a longer lease this member can promise, or {@code null} if the
-     * strategy has no such leases.
-     */
-    @Nullable Duration promise(Duration extension) {
-        return null;
+    /** Return how much of a longer lease this member can promise. */
+    Duration promise(Duration extension) {
+        return Duration.ZERO;
     }
 
     /** Return whether this member has to read the arbiter's record before it can vote. */

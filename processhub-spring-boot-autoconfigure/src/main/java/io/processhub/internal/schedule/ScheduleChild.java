@@ -12,7 +12,6 @@ import io.processhub.ChildProcess;
 import io.processhub.Handover;
 import io.processhub.HubScheduled;
 import io.processhub.MessageReceiver;
-import io.processhub.Role;
 import io.processhub.ScheduledRun;
 import io.processhub.internal.chain.Execution;
 import io.processhub.internal.logging.EscapingLogger;
@@ -83,7 +82,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         while (child.isActive()) {
             Duration pause;
             try (AutoCloseable _ = child.deferMove()) {
-                pause = (child.role() == Role.ACTIVE) ? step(child) : POLL_INTERVAL;
+                pause = step(child);
             }
             child.sleep(pause);
         }
@@ -276,7 +275,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
 
         @Override
         public boolean isActive() {
-            if (!this.child.isActive() || this.child.role() != Role.ACTIVE) {
+            if (!this.child.isActive()) {
                 this.stopped.set(true);
             }
             return !this.stopped.get();

@@ -223,8 +223,7 @@ public final class ChildState {
 
     private void requireWritable() {
         if (!isWritable()) {
-            throw new ChildStateException(key(),
-                    "cannot be changed, because this instance is ending or is no longer the active replica", null);
+            throw new ChildStateException(key(), "cannot be changed, because this instance is ending", null);
         }
     }
 

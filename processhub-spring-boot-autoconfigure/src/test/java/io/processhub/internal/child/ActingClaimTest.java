@@ -229,26 +229,11 @@ class ActingClaimTest {
     }
 
     @Test
-    void laterOfTwoQuickPromotionsWins() {
-        ChildContext<?> child = start(Role.PASSIVE);
-        saveOnOtherMember(1, 40);
-        this.store.fail(true);
-        follow(2, Role.ACTIVE);
-        await().until(() -> this.store.opens() > 0);
-        follow(3, Role.ACTIVE);
-        this.store.fail(false);
-        awaitRole(child, 3, Role.ACTIVE);
-        assertThat(this.beans.getFirst().value()).isEqualTo(40);
-        assertThat(Objects.requireNonNull(this.store.find(SPEC.key())).epoch()).isEqualTo(3);
-    }
-
-    @Test
-    void aStopEndsTheEarlierOfTwoPromotionsToo() {
+    void stopEndsAPromotionThatWaitsForTheState() {
         start(Role.PASSIVE);
         this.store.fail(true);
         follow(2, Role.ACTIVE);
         await().until(() -> this.store.opens() > 0);
-        follow(3, Role.ACTIVE);
         this.supervisor.stop(new Effect.StopChild(SPEC.key(), 1, 1, false));
         awaitEnd();
     }

@@ -84,7 +84,7 @@ class StalledChildrenTest {
         long[] sequence = { 0 };
         Runnable renewOfB = () -> one.receive(new VotingMessage.LeaseRequest(CoordinatorHarness.B.id(),
                 CoordinatorHarness.B.node(), ++sequence[0], term, null, 1, -1,
-                Map.of(CoordinatorHarness.spec(0).key(), epoch + 1), null, Duration.ZERO, false));
+                Map.of(CoordinatorHarness.spec(0).key(), epoch + 1), Duration.ofSeconds(1), Duration.ZERO, false));
         renewOfB.run();
         one.receiveRecord(new ChildRecord(CoordinatorHarness.spec(0), epoch, 1,
                 List.of(new Claim(CoordinatorHarness.A.id(), epoch, Role.ACTIVE, Claim.State.RUNNING, 1, null)), 7, 0));

@@ -103,7 +103,7 @@ class SlowStoreTest {
                 binding.state().confirm();
             }
         };
-        LocalTask task = new LocalTask(Kind.LISTENER, binding.child(), "save", Map.of(), method, () -> true, false,
+        LocalTask task = new LocalTask(Kind.LISTENER, binding.child(), "save", Map.of(), method, false,
                 new CompletableFuture<>());
         this.store.hold();
         open(binding).offer(List.of(task));

@@ -68,8 +68,9 @@ class GrantTableTest {
         long base = this.versions.getOrDefault(holder, -1L);
         long version = base + 1;
         this.versions.put(holder, version);
-        Map<ChildKey, Long> contested = this.table.renew(new VotingMessage.LeaseRequest(holder, "", ++this.sequence,
-                Term.NONE, null, version, base, new LinkedHashMap<>(changes), null, Duration.ZERO, false), this.now);
+        Map<ChildKey, Long> contested = this.table
+            .renew(new VotingMessage.LeaseRequest(holder, "", ++this.sequence, Term.NONE, null, version, base,
+                    new LinkedHashMap<>(changes), Duration.ofSeconds(1), Duration.ZERO, false), this.now);
         assertThat(contested).isNotNull();
         return contested;
     }
@@ -229,7 +230,7 @@ class GrantTableTest {
         this.table.purgeEntities(this.now, (_) -> false);
         assertThat(this.table.all()).extracting(VotingMessage.Grant::key).containsExactly(KEY);
         assertThat(this.table.renew(new VotingMessage.LeaseRequest(ANN, "", ++this.sequence, Term.NONE, null, 0, 0,
-                Map.of(), null, Duration.ZERO, false), this.now))
+                Map.of(), Duration.ofSeconds(1), Duration.ZERO, false), this.now))
             .as("response to a request that lists only changes")
             .isNull();
     }
@@ -278,7 +279,7 @@ class GrantTableTest {
         GrantTable reader = new GrantTable(RESERVATION_TIMEOUT);
         reader.merge(this.table.all(), this.now);
         assertThat(reader.renew(new VotingMessage.LeaseRequest(ANN, "", 1, Term.NONE, null, 1, -1, Map.of(RANGE, 5L),
-                null, Duration.ZERO, false), this.now))
+                Duration.ofSeconds(1), Duration.ZERO, false), this.now))
             .isEmpty();
     }
 

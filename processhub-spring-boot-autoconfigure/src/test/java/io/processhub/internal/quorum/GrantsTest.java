@@ -125,7 +125,7 @@ class GrantsTest {
                     .receive(new VotingMessage.LeaseResponse(voter.id(), sequence, true,
                             voter.equals(B) ? Map.of(KEY, 9L) : Map.of(),
                             new VotingMessage.VoterStatus(TERM, TERM, null, VotingMessage.Knowledge.ALL),
-                            Duration.ofSeconds(1), false, null));
+                            Duration.ofSeconds(1), false, Duration.ZERO));
                 this.quorum.lease().endLimited();
             }
         }
@@ -185,7 +185,7 @@ class GrantsTest {
             this.quorum.lease()
                 .receive(new VotingMessage.LeaseResponse(new MemberId("gone" + i), 0, true, Map.of(),
                         new VotingMessage.VoterStatus(TERM, TERM, null, VotingMessage.Knowledge.ALL),
-                        Duration.ofSeconds(1), false, null));
+                        Duration.ofSeconds(1), false, Duration.ZERO));
         }
         this.member.setNow(this.member.now().plus(Duration.ofSeconds(5)));
         this.quorum.lease().renewPeriodically();

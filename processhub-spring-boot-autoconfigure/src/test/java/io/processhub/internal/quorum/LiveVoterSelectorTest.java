@@ -64,7 +64,7 @@ class LiveVoterSelectorTest {
     private void answer(MemberId voter) {
         this.lease.receive(new VotingMessage.LeaseResponse(voter, 0, false, Map.of(),
                 new VotingMessage.VoterStatus(TERM, TERM, null, VotingMessage.Knowledge.ALL), Duration.ZERO, false,
-                null));
+                Duration.ZERO));
     }
 
     /**

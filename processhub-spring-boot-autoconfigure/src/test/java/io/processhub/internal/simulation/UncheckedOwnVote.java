@@ -1,5 +1,6 @@
 package io.processhub.internal.simulation;
 
+import java.time.Duration;
 import java.util.Map;
 
 import io.processhub.internal.protocol.Message;
@@ -18,8 +19,9 @@ final class UncheckedOwnVote {
         return switch (message) {
             case VotingMessage.GrantResponse answer -> new VotingMessage.GrantResponse(answer.voter(),
                     answer.sequence(), answer.confirmed(), Map.of(), answer.status());
-            case VotingMessage.LeaseResponse answer -> new VotingMessage.LeaseResponse(answer.voter(),
-                    answer.sequence(), answer.confirmed(), Map.of(), answer.status(), answer.lease(), false, null);
+            case VotingMessage.LeaseResponse answer ->
+                new VotingMessage.LeaseResponse(answer.voter(), answer.sequence(), answer.confirmed(), Map.of(),
+                        answer.status(), answer.lease(), false, Duration.ZERO);
             default -> message;
         };
     }

@@ -129,7 +129,7 @@ class DeliveryQueuesTest {
     void onlyAnOccasionalLeaseRequestIsNotAcknowledged() {
         this.sameVersion = true;
         Message request = new VotingMessage.LeaseRequest(new MemberId("member"), "node", 1, Term.NONE, null, 0, 0,
-                Map.of(), null, Duration.ZERO, false);
+                Map.of(), Duration.ofSeconds(1), Duration.ZERO, false);
         try (FrozenTime _ = new FrozenTime()) {
             send(request);
             this.sent.forEach((delivery) -> delivery.confirmation.complete(true));
