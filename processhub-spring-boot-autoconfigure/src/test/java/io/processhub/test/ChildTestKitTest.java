@@ -2,6 +2,7 @@ package io.processhub.test;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -127,6 +128,45 @@ class ChildTestKitTest {
             this.kit.changeRole(Role.PASSIVE);
         }
         assertThat(this.counter.roles).containsExactly(Role.PASSIVE, Role.ACTIVE, Role.PASSIVE);
+    }
+
+    /** The handover would otherwise miss the work that precedes the notification. */
+    @Test
+    void activeChildIsToldToEndItsWorkBeforeItsHandoverAndResumesIfThatFails() {
+        List<String> events = new CopyOnWriteArrayList<>();
+        class Listener implements ChildProcess<Void>, Handover<Integer>, RoleAware {
+
+            @Override
+            public void run(ChildContext<Void> child) throws InterruptedException {
+                child.sleep(Duration.ofDays(1));
+            }
+
+            @Override
+            public void onRole(Role role) {
+                events.add(role.name());
+            }
+
+            @Override
+            public Integer exportState() {
+                events.add("export");
+                if (Collections.frequency(events, "export") == 1) {
+                    throw new IllegalStateException("not yet");
+                }
+                return 1;
+            }
+
+            @Override
+            public void importState(Integer state) {
+            }
+
+        }
+        try (ChildTestKit listener = ChildTestKit.of(new Listener()).start()) {
+            listener.timePasses(Duration.ZERO);
+            assertThatExceptionOfType(AssertionError.class).isThrownBy(listener::move);
+            await().until(() -> events.size() == 4);
+            listener.move();
+        }
+        assertThat(events).containsExactly("ACTIVE", "PASSIVE", "export", "ACTIVE", "PASSIVE", "export");
     }
 
     @Test

@@ -674,6 +674,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     private void end(ChildTypes.@Nullable Instance instance, ExitReason reason) {
         UnitOfWork.setMainThreadOf(null);
         this.roles.end();
+        // A promotion may have taken effect after the run method returned.
+        endWork();
         this.mailbox.end(this.context.spec().shutdown());
         BeanLifecycle lifecycle = new BeanLifecycle(this, this.host);
         lifecycle.closeState(reason, this.initialized != null, this.executionState);
@@ -718,7 +720,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         ExitReason reason = reason(thrown);
         endRun(reason);
         this.mailbox.end(grace);
-        boolean notified = hasActiveRole() && this.host.member().redundancy().hasOneActive() && this.roles.endWork();
+        boolean notified = endWork();
         if (endsRecord()) {
             return new ExitReason.Completed();
         }
@@ -732,6 +734,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             this.roles.resumeWork();
         }
         return null;
+    }
+
+    private boolean endWork() {
+        return hasActiveRole() && this.host.member().redundancy().hasOneActive() && this.roles.endWork();
     }
 
     private void endRun(ExitReason reason) {

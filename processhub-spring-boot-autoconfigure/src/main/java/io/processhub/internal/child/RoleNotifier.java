@@ -41,6 +41,9 @@ final class RoleNotifier {
 
     private boolean closed;
 
+    /** Whether the child has the active role, and has not been told to end its work. */
+    private boolean working;
+
     /**
      * Create an instance for an incarnation whose bean has not been created yet.
      * @param name the prefix for thread names
@@ -54,6 +57,7 @@ final class RoleNotifier {
 
     /** Queue a notification of a new role. */
     synchronized void add(Role role) {
+        this.working |= !this.closed && role == Role.ACTIVE;
         if (!this.closed && this.roleFilter.test(role)) {
             this.waiting.add(role);
             if (this.child != null && this.notifyingThread == null) {
@@ -110,12 +114,18 @@ final class RoleNotifier {
      */
     boolean endWork() {
         RoleAware aware = this.child;
-        if (aware == null || !this.roleFilter.test(Role.PASSIVE)) {
+        if (aware == null || !this.roleFilter.test(Role.PASSIVE) || !stopWorking()) {
             return false;
         }
         end();
         deliver(aware, Role.PASSIVE);
         return true;
+    }
+
+    private synchronized boolean stopWorking() {
+        boolean was = this.working;
+        this.working = false;
+        return was;
     }
 
     /** Revoke {@link #endWork()}, because the child's move has failed. */

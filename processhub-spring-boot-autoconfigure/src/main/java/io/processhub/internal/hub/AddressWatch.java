@@ -1,6 +1,5 @@
 package io.processhub.internal.hub;
 
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -47,19 +46,20 @@ final class AddressWatch {
      */
     AddressWatch(HubSetup setup, MemberContext member, Consumer<String> end) {
         InetAddress own = setup.cluster().inetAddress();
-        this.address = (!own.isLoopbackAddress() && isAssigned(own)) ? own : null;
+        this.address = (!own.isLoopbackAddress() && isAssigned(own, false)) ? own : null;
         this.self = member.id();
         this.view = member.view();
         this.timeout = setup.removalTimeout().minusSeconds(1);
         this.end = end;
     }
 
-    private static boolean isAssigned(InetAddress address) {
+    private static boolean isAssigned(InetAddress address, boolean ifUnknown) {
         try {
             return NetworkInterface.getByInetAddress(address) != null;
         }
         catch (SocketException ex) {
-            throw new UncheckedIOException(ex);
+            log.debug("Failed to list the addresses of this machine.", ex);
+            return ifUnknown;
         }
     }
 
@@ -76,7 +76,7 @@ final class AddressWatch {
         if (own == null || this.view.hasEnded()) {
             return;
         }
-        if (this.assigned != isAssigned(own)) {
+        if (this.assigned != isAssigned(own, this.assigned)) {
             this.assigned = !this.assigned;
             boolean lost = !this.assigned && !isAlone();
             this.deadline = lost ? Time.after(this.timeout) : null;

@@ -169,9 +169,9 @@ public final class HubLifecycle
     void breakLiveness() {
         ApplicationContext application = this.context;
         if (application != null && !this.paused) {
-            // Listeners may block, or close the application.
-            Threads.virtual("processhub-liveness")
-                .start(() -> AvailabilityChangeEvent.publish(application, LivenessState.BROKEN));
+            // Listeners may block, and publishing fails if the application is closing.
+            var _ = CompletableFuture.runAsync(() -> AvailabilityChangeEvent.publish(application, LivenessState.BROKEN),
+                    Threads.virtual("processhub-liveness")::start);
         }
     }
 
