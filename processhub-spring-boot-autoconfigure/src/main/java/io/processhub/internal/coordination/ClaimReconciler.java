@@ -186,8 +186,8 @@ record ClaimReconciler(LocalMember member, LocalChildren children, MapCalls call
         }
         else if (this.roles.permit(row.key(), claim)) {
             this.restarts.start(row, claim);
-            // A standby may have to be promoted at once.
-            if (claim.role() == Role.PASSIVE) {
+            // A standby may have to be promoted at once, and a parked claim runs again.
+            if (claim.role() == Role.PASSIVE || claim.state() == Claim.State.FAILED) {
                 this.member.work().soon(row.key());
             }
         }
