@@ -164,9 +164,10 @@ public interface ChildContext<A extends @Nullable Object> {
      * under any strategy. Other writes are safe only under a quorum strategy.
      * @param state the state to save; it is serialized immediately
      * @throws ChildStateException if the child does not implement {@link Handover} or is
-     * not the only active replica, if the state cannot be serialized or exceeds
-     * {@code processhub.max-state-size}, or if this method waits and the write is not
-     * confirmed. An active child then restarts from the stored state.
+     * not the only active replica, if a Spring transaction is open, if the state cannot
+     * be serialized or exceeds {@code processhub.max-state-size}, or if this method waits
+     * and the write is not confirmed. An active child then restarts from the stored
+     * state.
      */
     void save(Object state);
 

@@ -23,14 +23,14 @@ import java.util.stream.Stream;
  *
  * <h2>Delayed removals</h2>
  * <p>
- * If {@code processhub.sources.keep-removed} is set, missing children are paused at once,
- * however many they are. The first poll after that period stops them, unless
- * {@code processhub.sources.max-stopped-share} is 0. If any source returns such a child
- * earlier, it resumes with its state. For a durable child, the period survives restarts.
- * Its start is in the metadata entry {@code processhub.missing-since}.
+ * Missing children are paused for {@code processhub.sources.keep-removed}. The first poll
+ * after that period stops them, unless {@code processhub.sources.max-stopped-share} is 0.
+ * If any source returns such a child earlier, it resumes with its state. For a durable
+ * child, the period survives restarts. Its start is in the metadata entry
+ * {@code processhub.missing-since}.
  * <p>
- * Without that property, there are two cases in which children stop only once they are
- * missing from three consecutive polls:
+ * There are two cases in which children are paused only once they are missing from three
+ * consecutive polls:
  * <ul>
  * <li>The source had more than ten children, and more than {@code
  * processhub.sources.max-stopped-share} of them are missing.</li>

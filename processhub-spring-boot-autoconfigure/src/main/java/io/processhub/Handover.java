@@ -3,9 +3,8 @@ package io.processhub;
 /**
  * Implemented by a {@link ChildProcess} that has state. Such a child resumes from its
  * latest {@linkplain ChildContext#checkpoint(Object) checkpoint} when it is restarted or
- * taken over. If the migration strategy ({@code cold-swap} or {@code hot-swap}) has
- * {@code handover=true}, it also transfers its current state when it moves to another
- * member.
+ * taken over. Unless the migration strategy has {@code handover=false}, it also transfers
+ * its current state when it moves to another member.
  * <p>
  * The state is serialized by a {@link StateSerializer}, by default as JSON, and must not
  * exceed {@code processhub.max-state-size}.

@@ -273,6 +273,10 @@ public interface HubCallOperations {
      * completes at once. The deletion is then the last change that this work commits. In
      * any case, the future can complete before the entity's last callbacks have run.
      * <p>
+     * In a writing Spring transaction, the deletion of another entity begins after the
+     * commit, and a rollback cancels the future. Waiting for the future within that
+     * transaction throws an {@link IllegalStateException}.
+     * <p>
      * Under {@code divergence}, an entity that works without being called can run on both
      * sides of a network partition. If it has a state, a deletion on one side also ends
      * the instance on the other, at its next write to the database or at the merge. The
@@ -312,12 +316,15 @@ public interface HubCallOperations {
      * and from it in every status, and the pauses that it has set. For a group, it is the
      * messages and pauses. The states of other children are not searched.
      * <p>
-     * A worker (a member that can run children) erases in batches, independently of the
-     * caller's transaction, until it finds nothing more. Running work of a selected
-     * entity is interrupted if it does not end within about a minute. If another child is
-     * executing a selected message, the erasure cancels it and waits for it. No other
-     * selected message begins. A later call or message creates a new entity, so stop all
-     * traffic first, except for reads.
+     * In a writing Spring transaction, the erasure begins after the commit, and a
+     * rollback cancels the future. Waiting for the future within that transaction throws
+     * an {@link IllegalStateException}.
+     * <p>
+     * A worker (a member that can run children) erases in batches, until it finds nothing
+     * more. Running work of a selected entity is interrupted if it does not end within
+     * about a minute. If another child is executing a selected message, the erasure
+     * cancels it and waits for it. No other selected message begins. A later call or
+     * message creates a new entity, so stop all traffic first, except for reads.
      * <p>
      * A pending message from a sender that stays is given up, and its
      * {@link HubMessage#onFailure onFailure} message is sent. With a database, an erasure

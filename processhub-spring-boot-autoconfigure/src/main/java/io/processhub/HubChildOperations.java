@@ -153,6 +153,10 @@ public interface HubChildOperations {
      * Stop children, on whichever members they run. A stop takes precedence over a
      * restart or move that is in progress.
      * <p>
+     * In a writing Spring transaction, the stop begins after the commit, and a rollback
+     * cancels the future. Waiting for the future within that transaction throws an
+     * {@link IllegalStateException}.
+     * <p>
      * With the {@code jdbc} store, no instance of a child can commit its {@link State},
      * or SQL in a transaction with it, after the stop is acknowledged. With a custom
      * store under the {@code divergence} strategy, the other side of a partition runs the

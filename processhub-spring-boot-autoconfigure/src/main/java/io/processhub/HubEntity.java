@@ -150,7 +150,7 @@ public @interface HubEntity {
      * committed
      */
     @AliasFor(annotation = HubProcess.class)
-    boolean pipelined() default true;
+    boolean pipelined() default false;
 
     /**
      * Alias for {@link HubProcess#computes()}.

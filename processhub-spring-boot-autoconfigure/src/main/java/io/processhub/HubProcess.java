@@ -51,12 +51,13 @@ import org.springframework.stereotype.Component;
  * executions that a busy child misses. Its schedule starts again after each restart or
  * move. The {@code scheduler} attribute is ignored, and Actuator does not list the task.
  * <p>
- * The hub warns at startup about {@code @Async} and caching annotations. {@code @Async}
- * is ignored for messages, and when the hub invokes a child with a {@link State}. A cache
- * key can include the child's ID as {@code #root.target.id} if the class has a
- * {@code getId()} method. If a bean method returns an interface, the hub finds the
- * annotations only when it builds the first child. This support for Spring features does
- * not apply to child types in a parent context.
+ * Startup fails if {@code @Cacheable} or {@code @CachePut} has neither a key nor a key
+ * generator. The hub warns about {@code @Async}. {@code @Async} is ignored for messages,
+ * and when the hub invokes a child with a {@link State}. A cache key can include the
+ * child's ID as {@code #root.target.id} if the class has a {@code getId()} method. If a
+ * bean method returns an interface, the hub finds the annotations only when it builds the
+ * first child. This support for Spring features does not apply to child types in a parent
+ * context.
  * <p>
  * Spring applies advice such as {@code @Transactional} through a subclass. A record or
  * final class that needs one fails startup, and a class with only private constructors
@@ -193,10 +194,9 @@ public @interface HubProcess {
      * Whether a child with a {@link State} runs its next call while earlier calls wait
      * for their commit, so that they share one write. Replies, calls to children,
      * messages and transactions never reveal an uncommitted state, but a method's other
-     * side effects can.
-     * @return {@code false} to begin each call only after the previous one has been
-     * committed
+     * side effects can. Enable it only if the child's methods have no such effects.
+     * @return {@code true} to begin a call before the previous one has been committed
      */
-    boolean pipelined() default true;
+    boolean pipelined() default false;
 
 }

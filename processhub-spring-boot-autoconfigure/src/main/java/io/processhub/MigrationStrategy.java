@@ -49,10 +49,10 @@ public interface MigrationStrategy {
      * Return whether a child pauses and hands over its state when it moves. Otherwise, it
      * resumes from its latest checkpoint, and in a hot swap the old instance keeps
      * running until the new one runs.
-     * @return {@code true} to hand over the state; {@code false} by default
+     * @return {@code true} (the default) to hand over the state
      */
     default boolean handsOver() {
-        return false;
+        return true;
     }
 
     /**

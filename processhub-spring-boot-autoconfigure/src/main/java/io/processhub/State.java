@@ -59,7 +59,8 @@ import java.util.function.UnaryOperator;
  * the state has changed since this thread read it. The hub cannot tell which call a
  * thread continues, so {@code set} also fails if the state has changed since any call
  * with an incomplete result may have read it. On those threads, a change in place is not
- * stored. It fails the incomplete call, or is logged if there is none.
+ * stored. It fails the incomplete call or, if there is none, the thread's next read or
+ * the {@code run} method when it returns.
  * <p>
  * A failed call keeps its idempotency key if the state changed while its result was
  * incomplete, or if the thread that completed the result has committed a transaction or

@@ -21,10 +21,8 @@ import org.jspecify.annotations.Nullable;
  * sealed type.
  * <p>
  * Adding a field to a {@link State} needs no new version: an older release keeps the
- * fields that it does not know when it writes. If you rename a field, a {@link State}
- * needs a migration. A {@code Handover} ignores a stored value that it does not know, and
- * loses it with the next save; the hub logs the names once per class. To read a renamed
- * field, add {@code @JsonAlias("formerName")}.
+ * fields that it does not know when it writes. A renamed field needs a migration. The
+ * same rules apply to a {@link Handover}.
  * <p>
  * If a stored state cannot be read, for example after an upgrade, the child fails with an
  * error that gives the reason. The hub retains the state for an application version that
@@ -48,9 +46,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * In a map, values that only exchange their keys and differ in several fields count as
  * moved. An object of another class is always a replacement. If the {@code id} changes,
- * the nested objects count as replaced too. Clearing or repairing the state, or using
- * {@code Handover}, deletes all unknown fields. Jackson's {@code ignoreUnknown = true}
- * has no effect.
+ * the nested objects count as replaced too. Clearing or repairing the state deletes all
+ * unknown fields. Jackson's {@code ignoreUnknown = true} has no effect.
  * <p>
  * Several updates in one call count as one write, which is slower if thousands of objects
  * have unknown fields. A write that omits a known field beside an unknown one, as
@@ -75,10 +72,9 @@ import org.jspecify.annotations.Nullable;
  * A property that the sender's older version lacks arrives as {@code null}, zero or
  * {@code false}. To reject the value instead, use {@code @JsonProperty(required = true)}.
  * <p>
- * If an object has an unknown property and also lacks one, a call's argument or reply is
- * rejected, because a field may have been renamed. For a child's arguments and a
- * {@code Handover}, the hub logs a warning. Add {@code @JsonAlias}, or name the property
- * in {@code @JsonIgnoreProperties}.
+ * If an object has an unknown property and also lacks one, a call's argument or reply, or
+ * a child's arguments, are rejected, because a field may have been renamed. Add
+ * {@code @JsonAlias}, or name the property in {@code @JsonIgnoreProperties}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -57,8 +57,9 @@ final class FaultSuite {
     static List<String> options(String strategy) {
         String prefix = "--processhub.partition-tolerance." + strategy;
         return switch (strategy) {
-            // Use the defaults, because a handover or merge can hide a lost state.
-            case DIVERGENCE -> List.of("--processhub.migration.strategy=cold-swap", "--sample.merge-results=false");
+            // A handover or merge could hide a lost state.
+            case DIVERGENCE -> List.of("--processhub.migration.strategy=cold-swap",
+                    "--processhub.migration.cold-swap.handover=false", "--sample.merge-results=false");
             case PRESET -> List.of("--processhub.preset=database");
             case DATABASE -> List.of("--processhub.lease-duration=1s");
             case "static-quorum" -> List.of(prefix + ".quorum-size=3", "--processhub.lease-duration=1s");

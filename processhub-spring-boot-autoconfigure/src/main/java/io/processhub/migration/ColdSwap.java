@@ -21,13 +21,13 @@ public final class ColdSwap implements MigrationStrategy {
 
     private final Duration maxDeferTime;
 
-    /** Create a strategy with the default limit. */
+    /** Create a strategy with the default limit, and without handover. */
     public ColdSwap() {
         this(DEFAULT_MAX_CONCURRENT_MOVES);
     }
 
     /**
-     * Create a strategy with the given limit.
+     * Create a strategy with the given limit, and without handover.
      * @param maxConcurrentMoves the number of children that one member moves at a time, 1
      * or more; raised to at least 1,024 while the member is leaving
      * @throws IllegalArgumentException if the limit is less than 1

@@ -17,8 +17,7 @@ import io.processhub.Role;
  * <li>An active replica that keeps failing swaps roles with a standby only after its
  * restart delay, so a child that fails everywhere still backs off.</li>
  * <li>A standby that implements {@code Handover} receives the latest checkpoint before
- * its promotion. After a graceful shutdown with {@code handover: true}, it receives the
- * exported state instead.</li>
+ * its promotion. After a graceful shutdown, it receives the exported state instead.</li>
  * <li>Under a quorum strategy, a quorum must agree before a standby or a new replica
  * becomes the active one. An active-active replica runs as long as its member holds a
  * lease. Under {@code divergence}, each side of a network partition has an active

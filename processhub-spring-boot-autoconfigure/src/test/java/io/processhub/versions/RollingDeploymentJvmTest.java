@@ -62,8 +62,8 @@ class RollingDeploymentJvmTest {
         String name = "m" + ++this.count;
         List<String> properties = new ArrayList<>(List.of(more));
         properties.addAll(version);
-        properties.addAll(List.of("processhub.sources.interval=1s", "processhub.sources.stop-unlisted=true",
-                "processhub.migration.strategy=hot-swap", "processhub.migration.hot-swap.handover=true"));
+        properties.addAll(List.of("processhub.sources.interval=1s", "processhub.migration.strategy=hot-swap",
+                "processhub.migration.hot-swap.handover=true"));
         this.members.add(this.jvms.start(name, properties.toArray(String[]::new)));
         this.jvms.awaitUp(name);
     }

@@ -61,7 +61,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ImportAutoConfiguration({ ProcessHubAutoConfiguration.class, PropertyPlaceholderAutoConfiguration.class,
         DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
         JdbcTemplateAutoConfiguration.class, TransactionAutoConfiguration.class, HibernateJpaAutoConfiguration.class })
-@Import({ Worker.class, Children.PlainAccount.class, Children.TransactionalAccount.class, Children.Job.class,
+@Import({ Worker.class, Children.PlainAccount.class, Children.TransactionalAccount.class,
+        Children.PipelinedPlainAccount.class, Children.PipelinedTransactionalAccount.class, Children.Job.class,
         Children.Replicated.class, Children.Connection.class, Children.Hanging.class, Children.OutlastingReceiver.class,
         Children.Streaming.class, Children.CrowdReceiver.class, Children.GroupedReceiver.class })
 class Application {

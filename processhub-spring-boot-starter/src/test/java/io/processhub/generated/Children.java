@@ -28,6 +28,7 @@ import io.processhub.support.Outlasting;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.transaction.annotation.Transactional;
 
 /** The application's entities, ordinary child and schedules. */
@@ -181,6 +182,7 @@ final class Children {
     }
 
     @HubEntity(value = "plain", idleTimeout = "${test.idle-timeout}")
+    @ConditionalOnBooleanProperty(name = "test.pipelining", havingValue = false)
     static class PlainAccount extends Account implements PlainApi {
 
         PlainAccount(State<History> state, ChildContext<Void> child, ProcessHubTemplate hub, Worker worker) {
@@ -191,6 +193,7 @@ final class Children {
 
     /** An annotation on the class would not apply to inherited methods. */
     @HubEntity(value = "transactional", idleTimeout = "${test.idle-timeout}")
+    @ConditionalOnBooleanProperty(name = "test.pipelining", havingValue = false)
     static class TransactionalAccount extends Account implements TransactionalApi {
 
         TransactionalAccount(State<History> state, ChildContext<Void> child, ProcessHubTemplate hub, Worker worker) {
@@ -225,6 +228,27 @@ final class Children {
         @Transactional
         public void onAlarm() {
             super.onAlarm();
+        }
+
+    }
+
+    @HubEntity(value = "plain", idleTimeout = "${test.idle-timeout}", pipelined = true)
+    @ConditionalOnBooleanProperty("test.pipelining")
+    static class PipelinedPlainAccount extends PlainAccount {
+
+        PipelinedPlainAccount(State<History> state, ChildContext<Void> child, ProcessHubTemplate hub, Worker worker) {
+            super(state, child, hub, worker);
+        }
+
+    }
+
+    @HubEntity(value = "transactional", idleTimeout = "${test.idle-timeout}", pipelined = true)
+    @ConditionalOnBooleanProperty("test.pipelining")
+    static class PipelinedTransactionalAccount extends TransactionalAccount {
+
+        PipelinedTransactionalAccount(State<History> state, ChildContext<Void> child, ProcessHubTemplate hub,
+                Worker worker) {
+            super(state, child, hub, worker);
         }
 
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.CallOptions;
@@ -326,7 +327,11 @@ enum Feature {
                 .inGroup("tenant-" + option % 2)
                 .withPriority(HubMessage.Priority.values()[option % 3]));
         })));
-        client.awaitCommitsInOrder(works, target);
+        // Each group of a thread is a sender of its own.
+        works.stream()
+            .collect(Collectors.groupingBy((work) -> options.get(works.indexOf(work)) % 2))
+            .values()
+            .forEach((group) -> client.awaitCommitsInOrder(group, target));
     }),
 
     POSTPONED_MESSAGES((client, target) -> {

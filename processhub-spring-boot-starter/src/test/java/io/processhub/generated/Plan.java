@@ -47,7 +47,10 @@ record Plan(long seed, List<Enum<?>> choices) {
         START_LIMIT, SECOND_MEMBER, SHORT_IDLE_TIMEOUT,
 
         /** One call of each slow method outlasts the hub's timeouts for the database. */
-        LONG_WAITS
+        LONG_WAITS,
+
+        /** The entities run a call while earlier ones wait for their commit. */
+        PIPELINING
 
     }
 

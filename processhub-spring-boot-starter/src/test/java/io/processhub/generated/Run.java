@@ -130,6 +130,7 @@ final class Run implements AutoCloseable {
                 "processhub.cluster.bind-address=127.0.0.1", "test.journal=" + journal,
                 "test.starts-per-second=" + (this.plan.has(Setting.START_LIMIT) ? "5" : ""),
                 "test.heartbeat-timeout=" + this.plan.heartbeatTimeout().toMillis() + "ms",
+                "test.pipelining=" + this.plan.has(Setting.PIPELINING),
                 "test.schedules=" + this.plan.has(Feature.SCHEDULES),
                 "test.own-data-source=" + this.plan.has(Setting.OWN_DATA_SOURCE),
                 "test.idle-timeout=" + (this.plan.has(Setting.SHORT_IDLE_TIMEOUT) ? "200ms" : "10m"),

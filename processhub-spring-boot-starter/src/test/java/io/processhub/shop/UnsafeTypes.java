@@ -30,11 +30,10 @@ class UnsafeTypes {
         }
 
         @Override
-        @Transactional
         public void deposit(long cents, @Nullable String voucher) {
-            this.ledger.save(Shop.LedgerRow.of(this.child, cents, voucher));
             this.balance = this.balance.plus(cents);
             this.child.save(this.balance);
+            this.ledger.save(Shop.LedgerRow.of(this.child, cents, voucher));
         }
 
         @Override
@@ -69,7 +68,6 @@ class UnsafeTypes {
         }
 
         @Override
-        @Transactional
         public String checkOut() {
             if (this.order.isEmpty()) {
                 this.order = String.valueOf(this.orders.save(Shop.OrderRow.of(this.child)).id);

@@ -67,7 +67,7 @@ class JpaApplicationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = { "transactional", "open-in-view", "save-and-wait" })
+    @ValueSource(strings = { "transactional", "open-in-view", "child-transaction" })
     void noConcurrentRequestFails(String path) {
         String base = "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + "/" + path + "/"
                 + path;
@@ -156,7 +156,7 @@ class JpaApplicationTest {
         @Transactional
         public long depositInTransaction() {
             this.entities.persist(new Purchase());
-            this.child.saveAndWait(++this.balance);
+            this.child.checkpoint(++this.balance);
             return this.balance;
         }
 
@@ -196,8 +196,8 @@ class JpaApplicationTest {
             return String.valueOf(this.hub.entity(WalletApi.class, id).deposit());
         }
 
-        @GetMapping("/save-and-wait/{id}")
-        String saveAndWait(@PathVariable("id") String id) {
+        @GetMapping("/child-transaction/{id}")
+        String childTransaction(@PathVariable("id") String id) {
             return String.valueOf(this.hub.entity(WalletApi.class, id).depositInTransaction());
         }
 

@@ -79,7 +79,8 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
             case "plain-state" -> new Subject(name, SqlMember.class, List.of("-Dbenchmark.plain=true"),
                     named("entities").arguments(), "jar", List.of());
             case "threadless" -> hub(name, "threadless", Trial.USUAL);
-            case "hot-swap" -> hub(name, "idle", List.of("join"), HOT);
+            case "hot-swap" ->
+                hub(name, "idle", List.of("join"), HOT, "--processhub.migration.hot-swap.handover=false");
             case "handover" ->
                 hub(name, "stateful", List.of("join", "sigterm"), HOT, "--processhub.migration.hot-swap.handover=true");
             case "patient" -> hub(name, "idle", Trial.USUAL, "--processhub.cluster.heartbeat-timeout=60s");

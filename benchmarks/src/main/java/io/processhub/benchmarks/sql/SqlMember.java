@@ -119,7 +119,7 @@ public class SqlMember {
     }
 
     /** An entity without {@code @Transactional}, for which Spring creates no proxy. */
-    @HubProcess(value = "jar", idleTimeout = "2h")
+    @HubProcess(value = "jar", idleTimeout = "2h", pipelined = true)
     record JarEntity(State<Funds> funds) implements Jar {
 
         JarEntity {
@@ -133,7 +133,7 @@ public class SqlMember {
 
     }
 
-    @HubProcess(value = "purse", idleTimeout = "2h")
+    @HubProcess(value = "purse", idleTimeout = "2h", pipelined = true)
     static class PurseEntity implements Purse {
 
         private final State<Funds> funds;

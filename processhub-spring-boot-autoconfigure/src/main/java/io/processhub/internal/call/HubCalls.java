@@ -302,9 +302,6 @@ public final class HubCalls implements ChildClient.Caller {
     private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,
             @Nullable Object[] args, Duration timeout, boolean near, @Nullable MemberId replica,
             @Nullable String idempotencyKey, Consumer<OutgoingCall> way) {
-        if (HubCommand.of(method.id()) == HubCommand.DELETE && UnitOfWork.deleteWithCurrent(this.hubId, key)) {
-            return CompletableFuture.<@Nullable Object>completedFuture(null);
-        }
         UnitOfWork.requireCommitted();
         try {
             IncomingArguments copied = (method == MERGE)

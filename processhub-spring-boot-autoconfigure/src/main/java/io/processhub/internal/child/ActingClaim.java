@@ -25,8 +25,11 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateLoader;
+import io.processhub.internal.state.TransactionFence;
 import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.transaction.StateBinding;
+import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.transaction.TransactionalState;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.internal.type.InjectedState;
@@ -91,6 +94,8 @@ public final class ActingClaim {
     private @Nullable Thread promoting;
 
     private boolean closed;
+
+    private @Nullable TransactionFence fence;
 
     private ChildTypes.@Nullable Instance built;
 
@@ -161,6 +166,44 @@ public final class ActingClaim {
         return this.loader;
     }
 
+    /**
+     * Return the owner of the child's transactions, or {@code null} without a database.
+     */
+    @Nullable TransactionOwner transactionOwner() {
+        TransactionalStore database = this.host.checkpoints().store().database();
+        return (database != null) ? new TransactionOwner(database, this.executionState::holdsClaim, this::fence) : null;
+    }
+
+    /**
+     * Only a durable child's single active replica is fenced, because only it is the sole
+     * writer.
+     */
+    private synchronized @Nullable TransactionFence fence() {
+        if (this.fence == null && hasState(this.latest)
+                && this.host.checkpoints().store().isDurable(this.spec.type())) {
+            // The state's row must keep the epoch under which it was loaded.
+            long epoch = (this.loader.loaded() != null) ? this.loader.epoch() : this.latest.epoch();
+            this.fence = new TransactionFence(new StateClaim(this.spec.key(), this.startId, epoch),
+                    this.host.checkpoints(), this.executionState, this::superseded);
+        }
+        return this.fence;
+    }
+
+    /** The state is about to be loaded under an epoch that the fence may not have. */
+    private synchronized void discardFence() {
+        this.fence = null;
+    }
+
+    /**
+     * The row of an ordinary child's state stays, because a stop deletes its keys and
+     * timers with it.
+     */
+    synchronized void releaseFence() {
+        if (this.fence != null && (this.state.row() == null || ChildTraits.of(this.spec.key()).stateOutlivesRecord())) {
+            this.fence.release();
+        }
+    }
+
     private void superseded(long by) {
         this.host.signal(new CoordinatorInput.ClaimSuperseded(this.spec.key(), this.start.epoch(),
                 this.start.incarnation(), by));
@@ -217,6 +260,7 @@ public final class ActingClaim {
             if (hasState(claim)) {
                 if (claim.epoch() != this.start.epoch()) {
                     this.loader = loaderFor(claim);
+                    discardFence();
                 }
                 this.state = bind(built, this.loader);
                 if (this.state instanceof HandoverBinding handover) {
@@ -253,7 +297,7 @@ public final class ActingClaim {
 
     private void promote(Claim claim) {
         CodeOwner owner = new CodeOwner(this.spec.key(), this.spec.type(), this.host.monitor(), null,
-                this.host.transactionOwner(this.executionState::holdsClaim));
+                transactionOwner());
         try (Execution _ = new Execution(Kind.ROLE_CHANGE, owner, "its promotion to the active replica").begin()) {
             synchronized (this.lock) {
                 if (isOpen()) {

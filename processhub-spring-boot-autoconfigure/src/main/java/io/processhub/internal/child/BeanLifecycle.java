@@ -50,6 +50,7 @@ record BeanLifecycle(Incarnation child, ChildHost host) {
         }
         if (!instance.hasRun() && instance.bean() instanceof ChildLifecycle lifecycle) {
             lifecycle.onActivate();
+            this.child.state().requireNoChangeInPlace();
         }
         Duration idleTimeout = this.child.idleTimeout();
         if (!instance.hasRun() && this.child.state() instanceof HandoverBinding handover) {
@@ -93,6 +94,11 @@ record BeanLifecycle(Incarnation child, ChildHost host) {
                 && (this.child.offersState() || execution.mayBeFenced())) {
             // The other members may have erased the entity before its row was opened.
             this.child.claim().loader().removeEmptyRow();
+        }
+        if (entity && loaded != null) {
+            // The row may be gone, so a transaction of the last callbacks must open it
+            // again.
+            this.child.claim().releaseFence();
         }
     }
 

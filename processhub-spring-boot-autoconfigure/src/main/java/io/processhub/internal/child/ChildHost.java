@@ -2,7 +2,6 @@ package io.processhub.internal.child;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -20,10 +19,7 @@ import io.processhub.internal.progress.ProgressBoard;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.StateOffers;
-import io.processhub.internal.store.TransactionalStore;
-import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.type.ChildTypes;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The collaborators that the children on a member share. All of them are thread-safe.
@@ -105,12 +101,6 @@ public record ChildHost(ChildTypes types, Checkpoints checkpoints, ChildTimers t
      */
     public record Supervisor(Consumer<CoordinatorInput> signals, LeaseDeadline lease, Deletions deletions,
             Function<String, RunningWork> work) {
-    }
-
-    /** Return the owner of a child's transactions, or {@code null} without a database. */
-    @Nullable TransactionOwner transactionOwner(BooleanSupplier holdsClaim) {
-        TransactionalStore database = checkpoints().store().database();
-        return (database != null) ? new TransactionOwner(database, holdsClaim) : null;
     }
 
 }

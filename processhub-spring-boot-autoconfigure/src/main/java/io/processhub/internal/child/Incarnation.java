@@ -221,7 +221,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     @Override
     public @Nullable TransactionOwner transactionOwner() {
-        return this.host.transactionOwner(this.executionState::holdsClaim);
+        return this.acting.transactionOwner();
     }
 
     /** Enter the chain for code that does not pass through the mailbox. */
@@ -682,6 +682,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         if (instance != null) {
             lifecycle.destroy(instance, this.initialized != null);
         }
+        this.acting.releaseFence();
     }
 
     /**
@@ -698,6 +699,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
                     activate();
                     this.main.swapWork(new WorkHandle(key(), "run"));
                     instance.process().run(this.context);
+                    state().requireNoChangeInPlace();
                 }
             }
             catch (Throwable ex) {

@@ -84,7 +84,7 @@ public final class PrewarmedBeans {
         // The child has no claim yet, so its transactions may last as long as this
         // member.
         CodeOwner owner = new CodeOwner(spec.key(), spec.type(), this.monitor, null,
-                (database != null) ? new TransactionOwner(database, () -> !this.closed) : null);
+                (database != null) ? new TransactionOwner(database, () -> !this.closed, () -> null) : null);
         Preparation preparation = new Preparation(spec, owner, new CompletableFuture<>());
         discard(this.preparations.put(spec.key(), preparation));
         Threads.virtual("processhub-prepare-" + LogText.inLine(spec.key())).start(() -> build(preparation));

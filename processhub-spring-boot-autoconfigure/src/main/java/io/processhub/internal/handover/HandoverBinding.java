@@ -82,10 +82,9 @@ public final class HandoverBinding extends AlarmBinding {
     /** Save a state with a confirmed write. */
     public void save(Object value) {
         if (UnitOfWork.isInSpringTransaction()) {
-            child().checkpoints()
-                .warnOnce(child().type(),
-                        "Child {} called save within a Spring transaction, but the saved state is not part of that transaction and survives its rollback. Replace Handover with a State constructor parameter, which continues from the stored state.",
-                        key());
+            throw new ChildStateException(key(),
+                    "cannot be saved within a Spring transaction, because it would survive a rollback. Save it after the transaction, or replace Handover with a State constructor parameter, which continues from the stored state.",
+                    null);
         }
         byte[] bytes = encode(value, true);
         commit((journal) -> journal.save(bytes));

@@ -43,6 +43,9 @@ public final class StatefulBean {
 
     private final StateOwner owner;
 
+    /** The restored state, if it has fields that only another release has. */
+    private volatile byte @Nullable [] withUnknownFields;
+
     /**
      * Create an adapter for a bean whose state has not been restored yet.
      * @param limit the timeout for each callback
@@ -84,7 +87,7 @@ public final class StatefulBean {
     private byte @Nullable [] snapshot(Supplier<Object> state) {
         try {
             return Optional.ofNullable(state.get())
-                .map((value) -> this.bytes.writeUnverified(this.key, value, this.type.state()))
+                .map((value) -> keepUnknownFields(this.bytes.writeUnverified(this.key, value, this.type.state())))
                 .orElse(null);
         }
         catch (RuntimeException ex) {
@@ -125,7 +128,7 @@ public final class StatefulBean {
      */
     private @Nullable Object read(byte[] newest) {
         try {
-            return this.bytes.read(this.key, newest, this.type.state());
+            return this.bytes.readKeeping(this.key, newest, this.type.state(), () -> this.withUnknownFields = newest);
         }
         catch (ChildStateException ex) {
             if (!this.bean.beginsWithout(ex)) {
@@ -148,7 +151,12 @@ public final class StatefulBean {
      * @throws ChildStateException if the state cannot be saved
      */
     byte[] write(@Nullable Object state) {
-        return this.bytes.write(this.key, state, this.type.state());
+        return keepUnknownFields(this.bytes.write(this.key, state, this.type.state()));
+    }
+
+    private byte[] keepUnknownFields(byte[] next) {
+        byte[] stored = this.withUnknownFields;
+        return (stored != null) ? this.bytes.keepUnknownFields(this.key, stored, next, this.type.state()) : next;
     }
 
     /** Warm up the serializer, which is slow for the first state of a type. */
@@ -201,7 +209,8 @@ public final class StatefulBean {
 
     /** Merge another state into the bean's state, and return the result. */
     Object merge(byte[] theirs) {
-        Object other = this.bytes.read(this.key, theirs, this.type.state());
+        Object other = this.bytes.readKeeping(this.key, theirs, this.type.state(), () -> {
+        });
         Object merged = this.bean.merge(this.bean.exportState(), other);
         this.bean.importState(merged);
         return merged;

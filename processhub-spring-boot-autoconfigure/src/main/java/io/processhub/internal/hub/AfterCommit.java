@@ -1,5 +1,7 @@
 package io.processhub.internal.hub;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -7,7 +9,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -23,6 +29,8 @@ final class AfterCommit {
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             AfterCommit.class.getClassLoader());
 
+    private static final Logger log = EscapingLogger.of(AfterCommit.class);
+
     private AfterCommit() {
     }
 
@@ -32,6 +40,25 @@ final class AfterCommit {
      */
     static <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> work) {
         return HAS_TRANSACTIONS ? Transaction.answer(work) : work.get();
+    }
+
+    /**
+     * Run a deletion after the commit, or immediately unless this thread is in a writing
+     * transaction. A deferred deletion logs its failure, because the caller may ignore
+     * the future.
+     * @param action completes the phrase "Failed to"
+     */
+    static <T> CompletableFuture<T> delete(Supplier<String> action, Supplier<CompletableFuture<T>> work) {
+        if (!UnitOfWork.isInSpringTransaction() || Transaction.isReadOnly()) {
+            return work.get();
+        }
+        CompletableFuture<T> result = run(work);
+        var _ = result.whenComplete((_, failure) -> {
+            if (failure != null && !result.isCancelled()) {
+                log.warn("Failed to {} after the commit: {}", action.get(), FailureText.withRoot(failure));
+            }
+        });
+        return result;
     }
 
     /** A separate class, so that the outer class loads without {@code spring-tx}. */
@@ -44,8 +71,17 @@ final class AfterCommit {
 
         private final AfterCommitFuture<T> answer = new AfterCommitFuture<>(this.owner);
 
+        /**
+         * The savepoints that follow the request. A rollback to any other one undoes it.
+         */
+        private final List<Object> savepoints = new ArrayList<>();
+
         private Transaction(Supplier<CompletableFuture<T>> work) {
             this.work = work;
+        }
+
+        static boolean isReadOnly() {
+            return TransactionSynchronizationManager.isCurrentTransactionReadOnly();
         }
 
         static <T> CompletableFuture<T> answer(Supplier<CompletableFuture<T>> work) {
@@ -58,6 +94,18 @@ final class AfterCommit {
             return transaction.answer;
         }
 
+        @Override
+        public void savepoint(Object savepoint) {
+            this.savepoints.add(savepoint);
+        }
+
+        @Override
+        public void savepointRollback(Object savepoint) {
+            if (!this.savepoints.contains(savepoint)) {
+                afterCompletion(STATUS_ROLLED_BACK);
+            }
+        }
+
         /**
          * Run the work if the transaction has committed, and cancel it otherwise.
          * {@link #afterCommit()} is not used, because Spring does not call it for
@@ -65,8 +113,7 @@ final class AfterCommit {
          */
         @Override
         public void afterCompletion(int status) {
-            this.owner.set(null);
-            if (status == STATUS_COMMITTED) {
+            if (this.owner.getAndSet(null) != null && status == STATUS_COMMITTED) {
                 begin();
             }
             else {

@@ -30,6 +30,7 @@ import io.processhub.internal.query.TypedEntities;
 import io.processhub.internal.runtime.EventLoops;
 import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.runtime.Suggestion;
+import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
@@ -115,10 +116,16 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
 
     @Override
     public CompletableFuture<Void> deleteEntity(Class<?> api, String id, CallOptions options) {
-        return call(entityKey(api, id, options), DELETE, new Object[0],
-                Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT), null)
-            .thenAccept((_) -> {
-            });
+        ChildKey key = entityKey(api, id, options);
+        if (UnitOfWork.deleteWithCurrent(this.hub.id(), key)) {
+            return CompletableFuture.allOf();
+        }
+        return AfterCommit
+            .delete(() -> "delete " + key,
+                    () -> call(key, DELETE, new Object[0],
+                            Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT), null)
+                        .thenAccept((_) -> {
+                        }));
     }
 
     @Override

@@ -67,13 +67,19 @@ final class Erasures {
         this.requests = new ErasureRequests(setup.cluster(), this.host);
     }
 
-    CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
+    /**
+     * Reject an erasure that selects the message that the current thread is executing.
+     */
+    void requireNotSelected(ErasureSelector selector) {
         StoredMessage message = ChildIdentity.currentMessageIn(this.run.hosting().threads().monitor());
         if (message != null && new ErasureScope(selector).concerns(message)) {
             throw new ProcessHubException("Cannot erase " + selector
                     + " from a message that this erasure selects, because"
                     + " it would wait for that message. Use a message whose sender, receiver, group and onFailure message are not selected.");
         }
+    }
+
+    CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
         CompletableFuture<ErasureResult> result = start(selector, Step.RUN);
         String hub = this.setup.hubId();
         OperatorCommandRouter.logRequest(hub, "erase " + selector);

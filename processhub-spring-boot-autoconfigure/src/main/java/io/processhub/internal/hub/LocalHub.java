@@ -278,7 +278,9 @@ public final class LocalHub implements Hub {
 
     @Override
     public CompletableFuture<StopResult> stop(List<ChildKey> keys) {
-        return guard(this.run.hosting().entityRequests().stop(keys), keys::contains, "stop()");
+        EntityRequests requests = this.run.hosting().entityRequests();
+        requests.locator().gate().requireChanges();
+        return AfterCommit.delete(() -> "stop " + keys, () -> guard(requests.stop(keys), keys::contains, "stop()"));
     }
 
     @Override
@@ -500,8 +502,10 @@ public final class LocalHub implements Hub {
     }
 
     CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
-        CompletableFuture<ErasureResult> result = this.run.erasures().erase(selector);
-        return guard(result, (key) -> new ErasureScope(selector).hasEntity(key.value()), "erase()");
+        Erasures erasures = this.run.erasures();
+        erasures.requireNotSelected(selector);
+        return AfterCommit.delete(() -> "erase " + selector, () -> guard(erasures.erase(selector),
+                (key) -> new ErasureScope(selector).hasEntity(key.value()), "erase()"));
     }
 
     /** Count what an erasure would remove. */

@@ -15,6 +15,7 @@ import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.runtime.EventLoops;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StateRow;
@@ -33,7 +34,9 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
         ValueJson json, ChildObserver observer) {
 
     /**
-     * Outside a child, each thread is a sender, so that its messages keep their order.
+     * Outside a child, each thread is a sender, so that its messages keep their order. A
+     * pooled thread sends for many groups, which must not wait for each other, so the
+     * group is part of the sender.
      */
     private static final String THREAD_PREFIX = "@caller/" + UUID.randomUUID() + "/";
 
@@ -46,7 +49,8 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
         // timers of its own start.
         StateRow row = (child != null) ? child.row() : null;
         ChildKey running = (row != null) ? row.key() : (child != null) ? child.key() : ChildIdentity.currentKey();
-        String sender = (running != null) ? running.value() : THREAD_PREFIX + Thread.currentThread().threadId();
+        String sender = (running != null) ? running.value() : THREAD_PREFIX + Thread.currentThread().threadId()
+                + ((message.group() != null) ? "/" + Lane.groupKey(message.group()) : "");
         StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
                 store::slotOf)
             .encode(message, sender, this.settings.entities().clock().instant(), (call) -> context(call, sender));

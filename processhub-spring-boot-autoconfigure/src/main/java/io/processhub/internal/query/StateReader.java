@@ -134,9 +134,8 @@ public final class StateReader {
      */
     public <S> S decode(ChildKey key, String type, byte[] state, Class<S> as) {
         Type declared = stateType(type);
-        Object value = (declared != null && this.types.stateType(type) != null)
-                ? this.codec.readKeeping(key, state, declared, () -> {
-                }) : this.codec.read(key, state, (declared != null) ? declared : as);
+        Object value = (declared != null) ? this.codec.readKeeping(key, state, declared, () -> {
+        }) : this.codec.read(key, state, as);
         return as.cast(as.isInstance(value) ? value : Objects.requireNonNull(
                 this.types.json().read(this.types.json().write(value, (declared != null) ? declared : as), as)));
     }

@@ -14,8 +14,8 @@ import io.processhub.internal.protocol.ReservedMetadata;
 
 /**
  * Counts for how many consecutive polls each child has been missing from a source, and
- * decides which of them may be stopped. Under {@code processhub.sources.keep-removed}, it
- * decides by time instead, and has them paused meanwhile.
+ * decides which removals are confirmed. Those children are paused for
+ * {@code processhub.sources.keep-removed}, and then stopped.
  */
 final class MissingChildren {
 
@@ -66,14 +66,15 @@ final class MissingChildren {
     }
 
     /**
-     * Record the result of a poll, and return the children that may be stopped now.
+     * Record the result of a poll, and return the children that may be paused or stopped
+     * now.
      * @param total how many children the source had before the poll
      * @param late whether the result may be out of date
      */
     List<ChildKey> stoppable(List<ChildKey> missing, int total, boolean late, long nowNanos) {
         Map<ChildKey, Absence> before = this.absences;
         this.absences = new HashMap<>();
-        if (this.settings.maxStoppedShare() == 0) {
+        if (this.settings.maxStoppedShare() == 0 && this.settings.keepRemoved().isZero()) {
             return List.of();
         }
         if (!late && !areTooMany(missing.size(), total)) {

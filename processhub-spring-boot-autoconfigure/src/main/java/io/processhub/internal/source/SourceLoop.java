@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -314,9 +316,7 @@ final class SourceLoop {
         errors.addAll(difference.rejected());
         this.retyped.removeIf((key) -> this.hub.registry().find(key).isPresent());
         this.retyped.addAll(difference.retyped());
-        List<ChildKey> gone = this.settings.keepRemoved().isZero()
-                ? stoppable(difference.removed(), before.size(), taken)
-                : keep(difference.removed(), answer.named(), before.size(), taken, errors);
+        List<ChildKey> gone = remove(difference.removed(), before, answer.named(), taken, errors);
         int stopped = stop(gone, errors) + stop(difference.retyped(), errors);
         int changed = update(difference.changed(), errors);
         List<ChildSpec> missing = new ArrayList<>();
@@ -382,31 +382,55 @@ final class SourceLoop {
                 || error instanceof ChildError.NotStored;
     }
 
-    /** Return the missing children that may be stopped now, and report the others. */
-    private List<ChildKey> stoppable(List<ChildKey> gone, int all, Duration taken) {
-        List<ChildKey> candidates = (!gone.isEmpty() && this.permission.stops()) ? gone : List.of();
-        boolean late = taken.compareTo(this.settings.interval()) > 0;
-        List<ChildKey> stoppable = this.missing.stoppable(candidates, all, late, Time.nanos());
-        if (stoppable.size() == candidates.size()) {
-            resolved();
+    /** Pause the children whose removal is confirmed, and return those to stop now. */
+    private List<ChildKey> remove(List<ChildKey> omitted, Map<ChildKey, ChildRecord> before, Set<ChildKey> returned,
+            Duration taken, List<ChildError> errors) throws InterruptedException {
+        List<ChildKey> gone = (!omitted.isEmpty() && this.permission.stops()) ? omitted : List.of();
+        // The children that earlier polls have paused count neither as missing nor as
+        // present.
+        Map<Boolean, List<ChildKey>> byPause = gone.stream()
+            .collect(Collectors.partitioningBy((key) -> Objects.requireNonNull(before.get(key))
+                .spec()
+                .metadata()
+                .containsKey(MissingChildren.SINCE)));
+        List<ChildKey> removed = new ArrayList<>(Objects.requireNonNull(byPause.get(true)));
+        removed.addAll(confirm(Objects.requireNonNull(byPause.get(false)), before.size() - removed.size(), taken));
+        List<ChildKey> expired = this.settings.keepRemoved().isZero() ? removed
+                : keep(removed, returned, taken, errors);
+        if (removed.size() < gone.size()) {
+            return expired;
+        }
+        if (this.missing.areTooMany(removed.size() - expired.size(), before.size())) {
+            reportProblem(before.size(), removed.size() - expired.size(), describeKept(), null);
         }
         else {
+            resolved();
+        }
+        return expired;
+    }
+
+    /** Return the missing children whose removal is confirmed, and report the others. */
+    private List<ChildKey> confirm(List<ChildKey> gone, int all, Duration taken) {
+        boolean late = taken.compareTo(this.settings.interval()) > 0;
+        List<ChildKey> confirmed = this.missing.stoppable(gone, all, late, Time.nanos());
+        if (confirmed.size() < gone.size()) {
             String reason = late
                     ? "the poll took " + taken.toSeconds()
                             + " s, longer than processhub.sources.interval, so its result may be out of date"
                     : "the source returned " + (all - gone.size()) + " of its " + all
                             + " children, so more are missing than processhub.sources.max-stopped-share allows";
-            String next = (this.settings.maxStoppedShare() == 0) ? "; stop the missing children manually"
-                    : "; a child is stopped when it is missing from " + MissingChildren.CONFIRMATIONS
-                            + " polls in a row";
-            reportProblem(all, candidates.size() - stoppable.size(), reason + next, null);
+            boolean stops = this.settings.keepRemoved().isZero();
+            String next = (stops && this.settings.maxStoppedShare() == 0) ? "; stop the missing children manually"
+                    : "; a child is " + (stops ? "stopped" : "paused") + " when it is missing from "
+                            + MissingChildren.CONFIRMATIONS + " polls in a row";
+            reportProblem(all, gone.size() - confirmed.size(), reason + next, null);
         }
-        return stoppable;
+        return confirmed;
     }
 
     /** Pause the missing children, and return those that have been kept long enough. */
-    private List<ChildKey> keep(List<ChildKey> gone, Set<ChildKey> returned, int all, Duration taken,
-            List<ChildError> errors) throws InterruptedException {
+    private List<ChildKey> keep(List<ChildKey> gone, Set<ChildKey> returned, Duration taken, List<ChildError> errors)
+            throws InterruptedException {
         // Another source may have adopted a child during the poll.
         MissingChildren.Kept kept = this.missing.keep(gone.stream()
             .flatMap((key) -> this.hub.registry().find(key).stream())
@@ -415,18 +439,15 @@ final class SourceLoop {
             .toList(), returned, this.settings.clock().instant().minus(taken));
         int paused = update(kept.paused(), errors);
         kept.paused().forEach((spec) -> this.changedAt.putLast(spec.key(), Time.nanos()));
-        String reason = "they are paused, and keep their states for " + this.settings.keepRemoved().toSeconds()
-                + " s (processhub.sources.keep-removed)";
         if (paused > 0) {
-            log.info("Source {} omitted {} of its children; {}", this.name, paused, reason);
-        }
-        if (this.missing.areTooMany(gone.size() - kept.expired().size(), all)) {
-            reportProblem(all, gone.size() - kept.expired().size(), reason, null);
-        }
-        else {
-            resolved();
+            log.info("Source {} omitted {} of its children; {}", this.name, paused, describeKept());
         }
         return kept.expired();
+    }
+
+    private String describeKept() {
+        return "they are paused, and keep their states for " + this.settings.keepRemoved().toSeconds()
+                + " s (processhub.sources.keep-removed)";
     }
 
     private int update(List<ChildSpec> specs, List<ChildError> errors) throws InterruptedException {

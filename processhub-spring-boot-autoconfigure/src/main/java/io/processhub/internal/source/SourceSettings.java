@@ -21,8 +21,8 @@ import io.processhub.internal.time.Time;
 public record SourceSettings(Duration interval, double maxStoppedShare, boolean stopUnlisted, Duration timeout,
         Duration keepRemoved, InstantSource clock) {
 
-    public static final SourceSettings DEFAULT = new SourceSettings(Duration.ofSeconds(30), 0.5, false,
-            Duration.ofSeconds(30), Duration.ZERO, Time.WALL);
+    public static final SourceSettings DEFAULT = new SourceSettings(Duration.ofSeconds(30), 0.5, true,
+            Duration.ofSeconds(30), Duration.ofDays(7), Time.WALL);
 
     public SourceSettings {
         if (!interval.isPositive() || interval.compareTo(Duration.ofDays(365)) > 0) {
@@ -44,7 +44,7 @@ public record SourceSettings(Duration interval, double maxStoppedShare, boolean 
      * wrong.
      */
     SourceSettings withoutRemovalLimit() {
-        return new SourceSettings(this.interval, 1, this.stopUnlisted, this.timeout, Duration.ZERO, this.clock);
+        return new SourceSettings(this.interval, 1, this.stopUnlisted, this.timeout, this.keepRemoved, this.clock);
     }
 
 }

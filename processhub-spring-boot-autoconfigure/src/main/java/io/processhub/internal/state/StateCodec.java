@@ -148,17 +148,12 @@ public final class StateCodec {
     }
 
     /**
-     * Deserialize a state whose next write drops the stored fields that its classes lack.
+     * Deserialize a state, and ignore the stored fields that its classes lack.
      * @throws ChildStateException if the bytes cannot be read as the given type
      */
     public Object read(ChildKey key, byte[] bytes, Type type) {
-        return read(key, bytes, type, false, (_, reading) -> reading.unknown().forEach((owner, names) -> {
-            if (this.warned.add(owner)) {
-                log.warn("The stored state of child {} has the fields {}, which {} does not have. Their values are"
-                        + " lost when the child next saves its state. If a field was renamed, add @JsonAlias with"
-                        + " its former name. This is logged once per class.", key, names, owner.getName());
-            }
-        }));
+        return read(key, bytes, type, false, (_, _) -> {
+        });
     }
 
     /**

@@ -163,6 +163,10 @@ public final class StateLoader {
         return opening != null && opening.toCompletableFuture().state() != Future.State.SUCCESS;
     }
 
+    public long epoch() {
+        return this.claim.epoch();
+    }
+
     public @Nullable ChildState loaded() {
         return this.loaded;
     }

@@ -127,6 +127,13 @@ public final class DurableStateStore implements StateStore, StateQueries {
         });
     }
 
+    /** Return the row that holds a child's state, or would hold it. */
+    public StateRow rowOf(StateClaim claim) {
+        ChildKey key = ChildTraits.of(claim.key()).stateOutlivesRecord() ? claim.key()
+                : StateRow.rowKey(claim.key(), claim.startId());
+        return new StateRow(rows(), claim.key(), key, false, null);
+    }
+
     public @Nullable ChildTable children() {
         return this.children;
     }

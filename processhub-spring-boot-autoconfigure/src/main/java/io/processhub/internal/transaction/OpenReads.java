@@ -93,6 +93,17 @@ final class OpenReads {
                 : this.incomplete.values();
     }
 
+    /** An incomplete call checks its own values, and fails instead of a later one. */
+    synchronized void requireUnmodified() {
+        Read last = this.lastRead.get();
+        if (last != null && continuedHere().isEmpty() && isModified(last)) {
+            this.lastRead.set(new Read(last.revision(), null, null));
+            throw new ChildStateException(this.state.key(),
+                    "the value was changed in place outside a call or transaction, which is not stored. Use State.update.",
+                    null);
+        }
+    }
+
     /**
      * Record the end of a unit outside a call.
      * @param before the revision that the unit found
@@ -100,9 +111,6 @@ final class OpenReads {
      */
     synchronized void ended(long before, Read after, boolean hasRead) {
         Read last = this.lastRead.get();
-        if (hasRead && before == after.revision() && last != null && isModified(last)) {
-            warn("Child {} changed its state in place outside a call or transaction, which is not stored. Use State.update.");
-        }
         this.lastRead.set((hasRead || last != null) ? after : null);
         for (Call call : continuedHere()) {
             if (before != after.revision() && continuedHere().size() == 1 && call.knows(before)) {
@@ -123,7 +131,11 @@ final class OpenReads {
     synchronized boolean mayReplace(long revision) {
         Read last = this.lastRead.get();
         if (last == null && continuedHere().isEmpty() && !UnitOfWork.isMainThreadOf(this.state)) {
-            warn("Child {} replaces its state on a thread that has not read it, so the hub cannot check that the new value is based on the current one. Use State.update.");
+            this.state.child()
+                .checkpoints()
+                .warnOnce(this.state.child().type(),
+                        "Child {} replaces its state on a thread that has not read it, so the hub cannot check that the new value is based on the current one. Use State.update.",
+                        this.state.key());
         }
         // A value that was changed in place is presumably what the thread is now writing.
         continuedHere().forEach((call) -> call.values.removeIf(this::isModified));
@@ -140,10 +152,6 @@ final class OpenReads {
         catch (ChildStateException ex) {
             return true;
         }
-    }
-
-    private void warn(String format) {
-        this.state.child().checkpoints().warnOnce(this.state.child().type(), format, this.state.key());
     }
 
 }

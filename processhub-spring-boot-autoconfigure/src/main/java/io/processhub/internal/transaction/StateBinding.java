@@ -117,6 +117,14 @@ public class StateBinding {
         return true;
     }
 
+    /**
+     * Check the value that the current thread has last read outside a call or
+     * transaction.
+     * @throws ChildStateException if it has been changed in place, and not stored
+     */
+    public void requireNoChangeInPlace() {
+    }
+
     /** Return whether a unit holds the state. */
     public boolean isLocked() {
         return false;

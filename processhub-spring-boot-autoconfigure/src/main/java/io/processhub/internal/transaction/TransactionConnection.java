@@ -16,6 +16,7 @@ import io.processhub.internal.runtime.CodeTimeout;
 import io.processhub.internal.runtime.ConnectionWatch;
 import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.runtime.ThreadContext;
+import io.processhub.internal.state.TransactionFence;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.TransactionalStore.SharedTransaction;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,8 @@ final class TransactionConnection implements TransactionSynchronization {
      * which also observes plain JDBC.
      */
     private boolean watchOnly;
+
+    private @Nullable TransactionFence fence;
 
     private boolean flushed;
 
@@ -123,6 +126,7 @@ final class TransactionConnection implements TransactionSynchronization {
                 return true;
             }
             connection.keepAlive = owner.holdsClaim();
+            connection.fenceCommit();
             return connection.open();
         }
         catch (RuntimeException ex) {
@@ -159,6 +163,11 @@ final class TransactionConnection implements TransactionSynchronization {
             return true;
         }
         return join() != null;
+    }
+
+    /** Fence the commit of a transaction that no state is part of. */
+    void fenceCommit() {
+        this.fence = TransactionOwner.currentFence();
     }
 
     /** Only watch the connection, for a failover and for an abandoned statement. */
@@ -337,18 +346,24 @@ final class TransactionConnection implements TransactionSynchronization {
     }
 
     /**
-     * Record that the next statement of the current transaction is its commit.
+     * Fence the current transaction, and record that its next statement is its commit.
      * @param execution the transaction, or {@code null} if its manager is not observed
      */
     static void committing(@Nullable TransactionExecution execution) {
         for (TransactionSynchronization known : synchronizations()) {
             if (known instanceof TransactionConnection connection && connection.execution == execution) {
-                if (connection.isJoined()) {
-                    // JPA's statements could not be canceled as a part of the commit.
+                if (connection.isJoined() || connection.fence != null) {
+                    // JPA's statements could be neither canceled nor fenced as a part of
+                    // the commit.
                     connection.flushJpa();
                 }
                 // The method may have caught the failure of its statement.
                 connection.cancelAbandonedStatement();
+                if (connection.fence != null && connection.shared != null) {
+                    try (StoreWait _ = StoreWait.begin()) {
+                        connection.fence.beforeCommit(connection.shared);
+                    }
+                }
                 connection.committing = true;
             }
         }

@@ -22,6 +22,7 @@ import io.processhub.internal.runtime.ConnectionReserve;
 import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.runtime.ThreadContext;
+import io.processhub.internal.state.TransactionFence;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -162,6 +163,10 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
                     && ReflectionUtils.invokeMethod(this.dataSource, this.manager) instanceof DataSource used) {
                 // The pool may be newer than this thread.
                 TransactionManagerObserver.this.reserve.get().ifPresent((pools) -> pools.attach(used));
+            }
+            if (transaction.isNewTransaction() && !transaction.isReadOnly()
+                    && !(UnitOfWork.currentChild() instanceof TransactionalState)) {
+                Optional.ofNullable(TransactionOwner.currentFence()).ifPresent(TransactionFence::beforeBegin);
             }
             UnitOfWork unit = UnitOfWork.current();
             if (unit != null && unit.isCall() && unit.isFenced()) {

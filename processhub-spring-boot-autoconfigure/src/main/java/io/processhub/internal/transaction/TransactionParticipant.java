@@ -134,6 +134,9 @@ public final class TransactionParticipant implements TransactionSynchronization 
         }
         this.connection = new TransactionConnection(database,
                 this.resources.stream().filter((bound) -> !belongsToOuter(bound)).toList(), this.execution);
+        if (!this.unit.hasState()) {
+            this.connection.fenceCommit();
+        }
         return this.connection.open() ? null : OTHER_DATABASE;
     }
 

@@ -60,6 +60,11 @@ public final class TransactionalState extends StateBinding implements State<Obje
         return (this.reads != null) ? this.reads.close(unit) : null;
     }
 
+    @Override
+    public void requireNoChangeInPlace() {
+        reads().requireUnmodified();
+    }
+
     long revision() {
         return this.stored.read(StateJournal::revision);
     }

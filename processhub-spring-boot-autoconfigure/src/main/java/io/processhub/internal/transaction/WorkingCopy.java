@@ -77,6 +77,9 @@ final class WorkingCopy {
     @Nullable Object value() {
         this.hasRead = true;
         if (!this.loaded) {
+            if (!this.inCall) {
+                this.state.requireNoChangeInPlace();
+            }
             // Without the lock, reading is still safe. A change then checks the revision.
             this.locked = this.locked || this.state.tryLock();
             this.state.state().change((journal) -> {
@@ -123,11 +126,9 @@ final class WorkingCopy {
     WorkingCopy set(@Nullable Object next) {
         ReactiveTransactions.requireNone();
         if (next != null && this.transaction.isDeleting()) {
-            this.state.child()
-                .checkpoints()
-                .warnOnce(this.state.child().type(),
-                        "Child {} sets its state after deleting itself. The deletion follows the call, and removes that state too.",
-                        this.state.key());
+            throw new ChildStateException(this.state.key(),
+                    "cannot be set, because the entity has deleted itself in this call. To start over, set the new value without a deletion.",
+                    null);
         }
         assign(next, (next != null) ? this.state.encode(next) : null);
         return this;

@@ -5,10 +5,7 @@ import java.lang.reflect.Type;
 import io.processhub.Json;
 import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.json.ValueJson;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogThrottle;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import tools.jackson.core.JacksonException;
 
 import org.springframework.core.ResolvableType;
@@ -20,10 +17,6 @@ import org.springframework.core.ResolvableType;
  * @param json the JSON codec
  */
 public record ArgsJson(ValueJson json) {
-
-    private static final Logger log = EscapingLogger.of(ArgsJson.class);
-
-    private static final LogThrottle warnings = new LogThrottle(log);
 
     /**
      * Serialize arguments and verify that they can be read back. Unknown properties are
@@ -87,7 +80,7 @@ public record ArgsJson(ValueJson json) {
 
     private @Nullable Object read(String json, Type type) {
         try {
-            return readOrWarn(json, type);
+            return this.json.read(json, type);
         }
         catch (JacksonException ex) {
             throw new ChildTypes.InvalidArgsException(ArgsError.of(json, type, ex));
@@ -95,24 +88,9 @@ public record ArgsJson(ValueJson json) {
     }
 
     /**
-     * Stored arguments are never rewritten, so they lose nothing, and may be several
-     * versions old.
-     */
-    private @Nullable Object readOrWarn(String json, Type type) {
-        try {
-            return this.json.read(json, type);
-        }
-        catch (JacksonException ex) {
-            Object args = this.json.readLeniently(json, type);
-            warnings.warn(type.getTypeName(), "A child ignores one of its stored arguments: {}",
-                    ex.getOriginalMessage());
-            return args;
-        }
-    }
-
-    /**
      * Deserialize arguments that {@link #encode} wrote. Unknown properties are ignored,
-     * because the writer may have had a newer version of the type.
+     * because the writer may have had a newer version of the type, unless they seem
+     * renamed.
      * @throws ChildTypes.InvalidArgsException if the arguments do not match the type
      */
     public @Nullable Object decode(Json json, ResolvableType type) {

@@ -135,7 +135,7 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
          */
         void inspect(Class<?> type) {
             this.inspected.computeIfAbsent(type, (_) -> {
-                UnsafeAnnotations.warn(type);
+                UnsafeAnnotations.check(type);
                 registerMethods(type);
                 if (ApplicationListener.class.isAssignableFrom(type)) {
                     context().addApplicationListener(new InterfaceListener(this, type));

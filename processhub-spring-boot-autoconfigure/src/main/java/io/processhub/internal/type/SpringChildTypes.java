@@ -113,18 +113,19 @@ public final class SpringChildTypes
             SpringChildTypes above = new SpringChildTypes(parent, hub, hubs, maxMessageSize);
             above.types.forEach(this.types::putIfAbsent);
         }
-        warnAboutSharedRanges();
+        rejectSharedRanges();
     }
 
     /** The keys of an entity type's ranges contain only the hash code of its name. */
-    private void warnAboutSharedRanges() {
+    private void rejectSharedRanges() {
         Map<Integer, String> names = new HashMap<>();
         for (ChildType type : this.types.values()) {
             String other = (type.idleTimeout() != null) ? names.put(type.name().hashCode(), type.name()) : null;
             if (other != null) {
-                log.warn("The names of the entity types '{}' and '{}' have the same hash code. With consistent hashing"
-                        + " they share their ranges, so their counts are wrong, and entities that work without being"
-                        + " called may not continue after a move. Rename one of them.", other, type.name());
+                throw new HubStartException(
+                        "The names of the entity types '" + other + "' and '" + type.name()
+                                + "' have the same hash code, so they would share their ranges.",
+                        "Rename one of them.");
             }
         }
     }

@@ -6,9 +6,10 @@ import java.lang.reflect.Modifier;
 import java.util.stream.Stream;
 
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.runtime.HubStartException;
 import org.slf4j.Logger;
 
-import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CacheConfig;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.Caching;
@@ -17,7 +18,7 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
 
-/** Warns about Spring annotations that break the isolation of children. */
+/** Rejects or reports Spring annotations that break the isolation of children. */
 final class UnsafeAnnotations {
 
     private static final Logger log = EscapingLogger.of(UnsafeAnnotations.class);
@@ -25,19 +26,22 @@ final class UnsafeAnnotations {
     private UnsafeAnnotations() {
     }
 
-    static void warn(Class<?> type) {
+    static void check(Class<?> type) {
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
             MergedAnnotations own = annotations(method);
             MergedAnnotations inherited = Modifier.isPublic(method.getModifiers()) && !method.isDefault()
                     ? annotations(method.getDeclaringClass()) : own;
             String name = type.getName() + "." + method.getName();
-            Stream.of(Cacheable.class, CachePut.class, CacheEvict.class, Caching.class)
-                .map((kind) -> own.isPresent(kind) ? own.get(kind) : inherited.get(kind))
-                .filter((annotation) -> annotation.isPresent() && !hasKeyPerChild(annotation))
-                .forEach((annotation) -> log
-                    .warn("@{} on {}: all children of this type share the cache, so one child can read or change another's entries."
-                            + " Add the child's id to the key, as in key = \"#root.target.id\", or move the method to a singleton bean that takes the id.",
-                            annotation.getType().getSimpleName(), name));
+            boolean hasGenerator = hasText(annotations(type).get(CacheConfig.class), "keyGenerator");
+            Stream.of(own, inherited)
+                .flatMap(UnsafeAnnotations::cacheWrites)
+                .filter((annotation) -> !hasGenerator && !hasText(annotation, "key")
+                        && !hasText(annotation, "keyGenerator"))
+                .forEach((annotation) -> {
+                    throw new HubStartException("@" + annotation.getType().getSimpleName() + " on " + name
+                            + " has no key. All children of this type share the cache, so one child would receive another's result.",
+                            "Add a key that includes the child's ID, as in key = \"#root.target.id\", or move the method to a singleton bean that takes the ID.");
+                });
             if (own.isPresent(Async.class) || inherited.isPresent(Async.class)) {
                 log.warn(
                         "@Async on {}: the method runs concurrently with the child's calls and may continue after the child has stopped or moved."
@@ -51,8 +55,15 @@ final class UnsafeAnnotations {
         return MergedAnnotations.from(element, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
     }
 
-    private static boolean hasKeyPerChild(MergedAnnotation<?> annotation) {
-        return annotation.getValue("key", String.class).orElse("").contains("root.target.");
+    private static Stream<MergedAnnotation<?>> cacheWrites(MergedAnnotations annotations) {
+        return Stream.concat(Stream.concat(annotations.stream(Cacheable.class), annotations.stream(CachePut.class)),
+                annotations.stream(Caching.class)
+                    .flatMap((group) -> Stream.concat(Stream.of(group.getAnnotationArray("cacheable", Cacheable.class)),
+                            Stream.of(group.getAnnotationArray("put", CachePut.class)))));
+    }
+
+    private static boolean hasText(MergedAnnotation<?> annotation, String attribute) {
+        return !annotation.getValue(attribute, String.class).orElse("").isBlank();
     }
 
 }

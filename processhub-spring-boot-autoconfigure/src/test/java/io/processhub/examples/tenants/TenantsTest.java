@@ -56,7 +56,8 @@ class TenantsTest {
                 .param(TENANTS)
                 .update();
             try (ClusterTestKit cluster = TestApplications.kit(Application.class)
-                .properties("test.database=" + postgres.url(), "processhub.sources.interval=2s")
+                .properties("test.database=" + postgres.url(), "processhub.sources.interval=2s",
+                        "processhub.sources.keep-removed=0s")
                 .start(2)) {
                 awaitTable(table);
                 changeTableAndMembers(cluster, table);

@@ -130,9 +130,9 @@ class FailureReportClusterTest {
     }
 
     @Test
-    void entityTypesWhoseRangesCollideCauseAWarning(CapturedOutput output) {
-        new TestApplications().start(List.of(Application.class, Aa.class, Bb.class)).close();
-        assertThat(output).contains("'Aa' and 'BB' have the same hash code");
+    void entityTypesWhoseRangesCollideAreRejected(CapturedOutput output) {
+        run(List.of(Application.class, Aa.class, Bb.class), this.cluster.properties());
+        assertThat(output).contains("APPLICATION FAILED TO START", "'Aa' and 'BB' have the same hash code");
     }
 
     @ParameterizedTest

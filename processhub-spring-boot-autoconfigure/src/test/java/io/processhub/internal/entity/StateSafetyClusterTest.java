@@ -21,12 +21,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
@@ -111,9 +108,18 @@ class StateSafetyClusterTest {
         return till;
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = { "{\"balance\":500}", "{\"cents\":0,\"currency\":\"EUR\"}" })
-    void readingMovingAndPassivatingKeepTheStateOfAnotherVersion(String content) {
+    @Test
+    void renamedFieldIsRejectedAndStaysInTheRow() {
+        assertThatThrownBy(() -> storedAs("{\"balance\":700}").add(1)).hasMessageContaining("may have been renamed");
+        assertThat(this.jdbc.queryForObject("select content from PROCESSHUB_ENTITY where child_key = ?", byte[].class,
+                child()))
+            .asString(StandardCharsets.UTF_8)
+            .contains("{\"balance\":700}");
+    }
+
+    @Test
+    void readingMovingAndPassivatingKeepTheStateOfAnotherVersion() {
+        String content = "{\"cents\":0,\"currency\":\"EUR\"}";
         Tills.Till till = storedAs(content);
         assertThat(till.cents()).isZero();
         move().join();
@@ -228,12 +234,11 @@ class StateSafetyClusterTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void saveWithinATransactionWarnsOnce(CapturedOutput output) {
+    void saveWithinATransactionFails() {
         Tills.Till till = create("durable");
-        till.addInTransaction(1);
-        till.addInTransaction(1);
-        assertThat(output.getAll()).containsOnlyOnce("Replace Handover with a State");
+        till.add(1);
+        assertThatThrownBy(() -> till.addInTransaction(1)).hasMessageContaining("replace Handover with a State");
+        assertThat(till.cents()).isEqualTo(1);
     }
 
 }

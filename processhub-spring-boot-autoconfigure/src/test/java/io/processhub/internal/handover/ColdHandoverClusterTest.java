@@ -31,7 +31,7 @@ class ColdHandoverClusterTest {
 
     @Test
     void stateIsHandedOverUnlessTheChildIsNotReadyOrTheExportFails() {
-        try (ClusterTestKit cluster = start("processhub.migration.cold-swap.handover=true")) {
+        try (ClusterTestKit cluster = start()) {
             CounterApi counter = counter(cluster, "a");
             move(cluster);
             assertThat(counter.increment()).isEqualTo(2);
@@ -56,10 +56,9 @@ class ColdHandoverClusterTest {
 
     @Tag("extended")
     @ParameterizedTest
-    @CsvSource({
-            "EXPORT_FAILS, processhub.migration.cold-swap.handover=true processhub.migration.hot-swap.on-handover-failure=move-without-state",
-            "NOT_READY, processhub.migration.strategy=cold-swap" })
-    void childMovesWithoutItsStateByDefaultOrIfConfiguredForAFailedExport(Behavior behavior, String properties) {
+    @CsvSource({ "EXPORT_FAILS, processhub.migration.hot-swap.on-handover-failure=move-without-state",
+            "NOT_READY, processhub.migration.cold-swap.handover=false" })
+    void childMovesWithoutItsStateOnlyIfThatIsConfigured(Behavior behavior, String properties) {
         try (ClusterTestKit cluster = start(properties.split(" "))) {
             CounterApi counter = counter(cluster, "a");
             counter.behave(behavior);

@@ -1,11 +1,11 @@
 package io.processhub.internal.message;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.processhub.HubEntity;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.H2Databases;
@@ -66,16 +66,32 @@ class BusyReceiverClusterTest {
     @Tag("long")
     @Test
     void aMessageIsFoundBehindAThousandSendersThatAPauseHoldsBack() {
-        ProcessHubTemplate hub = this.cluster.startHub(Mailing.class);
+        ProcessHubTemplate hub = this.cluster.start(List.of(Mailing.class, Sender.class))
+            .getBean(ProcessHubTemplate.class);
         hub.pauseMessages(MessageSelector.ofGroup("paused"));
-        IntStream.range(0, 1000).forEach((_) -> CompletableFuture.runAsync(() -> {
-            hub.send(Mailing.message("shared", "paused").inGroup("paused"));
-            hub.send(Mailing.message("shared", "held back").inGroup("open"));
-        }, Thread::startVirtualThread).join());
+        IntStream.range(0, 1000).forEach((i) -> hub.entity(SenderApi.class, "s" + i).send());
 
         hub.send(Mailing.message("shared", "free").inGroup("open"));
 
         await().until(() -> Mailing.texts().equals(List.of("free")));
+    }
+
+    interface SenderApi {
+
+        void send();
+
+    }
+
+    /** Only a child's messages keep their order across groups. */
+    @HubEntity("sender")
+    record Sender(ProcessHubTemplate hub) implements SenderApi {
+
+        @Override
+        public void send() {
+            this.hub.send(Mailing.message("shared", "paused").inGroup("paused"));
+            this.hub.send(Mailing.message("shared", "held back").inGroup("open"));
+        }
+
     }
 
 }

@@ -148,7 +148,8 @@ class ChildSourcesClusterTest {
 
     private static ClusterTestKit start(int members, String interval, String... properties) {
         return TestApplications.kit(Application.class)
-            .properties("spring.main.web-application-type=none", "processhub.sources.interval=" + interval)
+            .properties("spring.main.web-application-type=none", "processhub.sources.interval=" + interval,
+                    "processhub.sources.keep-removed=0s")
             .properties(properties)
             .start(members);
     }

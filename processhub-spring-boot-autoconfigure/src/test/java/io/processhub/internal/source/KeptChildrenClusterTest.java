@@ -13,6 +13,7 @@ import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.State;
+import io.processhub.internal.time.Time;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import io.processhub.test.ClusterTestKit;
@@ -57,8 +58,8 @@ class KeptChildrenClusterTest {
     }
 
     @Test
-    void rowsThatOnePollOmitsKeepTheirCursors() {
-        try (ClusterTestKit cluster = start(1)) {
+    void rowsThatOnePollOmitsKeepTheirCursorsByDefault() {
+        try (ClusterTestKit cluster = kit().start(1)) {
             awaitRunning(30, 1);
             IntStream.range(20, 30).forEach((i) -> ROWS.remove("row-" + i));
             poll(cluster);
@@ -81,8 +82,7 @@ class KeptChildrenClusterTest {
             poll(cluster);
             awaitRunning(30, 1);
             ROWS.clear();
-            poll(cluster);
-            awaitRunning(0, 0);
+            confirmRemoval(cluster);
         }
         this.clock.advance(Duration.ofMinutes(1));
         try (ClusterTestKit cluster = start(2)) {
@@ -131,7 +131,7 @@ class KeptChildrenClusterTest {
     }
 
     @Test
-    void largeRemovalIsReportedUntilTheRowsReturn() {
+    void largeRemovalNeedsThreePollsAndIsReportedUntilTheRowsReturn() {
         try (ClusterTestKit cluster = start(1)) {
             awaitRunning(30, 1);
             ROWS.remove("row-0");
@@ -139,6 +139,10 @@ class KeptChildrenClusterTest {
             assertThat(ChildSourcesClusterTest.healthDetails(cluster)).doesNotContainKey("sources");
 
             ROWS.clear();
+            poll(cluster);
+            poll(cluster);
+            assertThat(cluster.hub().children()).filteredOn(ChildRecord::isPaused).hasSize(1);
+            confirmRemoval(cluster);
             poll(cluster);
             assertThat(ChildSourcesClusterTest.healthDetails(cluster).get("sources")).asString()
                 .contains("30 children", "3600 s");
@@ -164,12 +168,14 @@ class KeptChildrenClusterTest {
     }
 
     private ClusterTestKit start(int members) {
+        return kit().properties("processhub.sources.keep-removed=1h").start(members);
+    }
+
+    private ClusterTestKit kit() {
         return TestApplications.kit(Application.class)
             .clock(this.clock)
             .properties("spring.datasource.url=" + this.database.url(), "processhub.preset=database",
-                    "processhub.durability.initialize-schema=always", "processhub.sources.interval=1h",
-                    "processhub.sources.keep-removed=1h")
-            .start(members);
+                    "processhub.durability.initialize-schema=always", "processhub.sources.interval=1h");
     }
 
     private static void insert(int rows) {
@@ -178,6 +184,14 @@ class KeptChildrenClusterTest {
 
     private static void poll(ClusterTestKit cluster) {
         TestApplications.get(cluster.hub().refreshAsync());
+    }
+
+    private static void confirmRemoval(ClusterTestKit cluster) {
+        await().until(() -> {
+            Time.advance(Duration.ofSeconds(1));
+            poll(cluster);
+            return CURSORS.isEmpty();
+        });
     }
 
     private static void awaitRunning(int children, int cursor) {

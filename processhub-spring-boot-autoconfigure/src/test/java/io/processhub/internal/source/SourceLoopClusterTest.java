@@ -16,6 +16,7 @@ import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
+import io.processhub.test.TestClock;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,20 +99,29 @@ class SourceLoopClusterTest {
 
     @Tag("extended")
     @Test
-    void unlistedChildIsStoppedOnlyAfterItsMemberHasShutDown() {
+    void unlistedChildIsPausedOnlyAfterItsMemberHasShutDownAndStoppedLater() {
+        TestClock clock = new TestClock();
         String[] listed = { "processhub.children[0].id=listed", "processhub.children[0].type=reader" };
         try (ClusterTestKit cluster = TestApplications.kit(Application.class)
-            .properties("processhub.sources.stop-unlisted=true", "processhub.sources.interval=200ms",
-                    "processhub.partition-tolerance.strategy=divergence")) {
+            .clock(clock)
+            .properties("processhub.sources.interval=200ms", "processhub.partition-tolerance.strategy=divergence")) {
             ProcessHubTemplate hub = cluster.join().hub();
             TestMember only = cluster.join(listed);
             await().until(() -> hub.find("listed").isPresent());
 
             cluster.kill(only);
             await().until(() -> hub.members().size() == 1);
-            await().during(Duration.ofSeconds(2)).until(() -> hub.find("listed").isPresent());
+            await().during(Duration.ofSeconds(2)).until(() -> !hub.find("listed").orElseThrow().isPaused());
 
             cluster.leave(cluster.join(listed));
+            await().until(() -> hub.find("listed").orElseThrow().isPaused());
+
+            TestMember rolledBack = cluster.join(listed);
+            cluster.awaitRunning("listed");
+            cluster.leave(rolledBack);
+            await().until(() -> hub.find("listed").orElseThrow().isPaused());
+
+            clock.advance(Duration.ofDays(7).plusMinutes(1));
             await().until(() -> hub.find("listed").isEmpty());
         }
     }

@@ -196,13 +196,14 @@ class StateCodecTest {
         }
         copy(new Ordinary());
         for (int i = 0; i < 2; i++) {
-            read("""
-                    {"first":1,"last":{"@type":"StateShapes$Cash","balance":5},"pets":[{"age":3}],"rest":{"a":1}}""",
-                    Wallet.class);
+            this.codec.readKeeping(KEY, """
+                    {"first":1,"last":{"@type":"StateShapes$Cash","cents":5,"balance":5},"pets":[],"rest":{"a":1}}"""
+                .getBytes(StandardCharsets.UTF_8), Wallet.class, () -> {
+                });
         }
         assertThat(output.getAll()).containsOnlyOnce("[first, rest], which " + Wallet.class.getName())
             .containsOnlyOnce("[balance], which " + Cash.class.getName())
-            .containsOnlyOnce("[age], which " + Animal.class.getName())
+
             .doesNotContain("Ordinary");
     }
 

@@ -195,7 +195,7 @@ public class Accounts {
 
     }
 
-    @HubProcess(value = "durable", idleTimeout = "1000h")
+    @HubProcess(value = "durable", idleTimeout = "1000h", pipelined = true)
     static class Durable extends Bean implements AlarmListener {
 
         Durable(State<Entries> state, ChildContext<Void> child, Env env) {
@@ -250,7 +250,7 @@ public class Accounts {
 
     }
 
-    @HubProcess(value = "serial", idleTimeout = "1000h", pipelined = false)
+    @HubProcess(value = "serial", idleTimeout = "1000h")
     static class Serial extends Bean implements AlarmListener {
 
         Serial(State<Entries> state, ChildContext<Void> child, Env env) {

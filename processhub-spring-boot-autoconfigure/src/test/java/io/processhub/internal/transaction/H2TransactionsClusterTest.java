@@ -6,6 +6,7 @@ import java.lang.management.MemoryUsage;
 import java.lang.ref.WeakReference;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,12 +20,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
+import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
+import io.processhub.ErasureSelector;
+import io.processhub.MessageSelector;
 import io.processhub.StateWatch;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.state.CheckpointCounts;
@@ -38,10 +43,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static io.processhub.internal.transaction.Accounts.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 @Tag("database")
@@ -125,6 +133,69 @@ class H2TransactionsClusterTest extends DatabaseContracts {
             }
         }
         receiver.awaitState(2L);
+    }
+
+    @Test
+    @Tag("variation")
+    @Tag("transactions")
+    void deletionAndErasureWaitForTheCallersCommit() throws Exception {
+        Handle account = this.cluster.create("durable");
+        account.call().plain(script((a) -> a.add(1)));
+        TransactionTemplate transaction = this.cluster.bean(TransactionTemplate.class);
+        Supplier<CompletableFuture<?>> delete = () -> this.cluster.hub()
+            .deleteEntity(Accounts.Account.class, account.entityId(), CallOptions.defaults().withEntityType("durable"));
+        List<CompletableFuture<?>> undone = transaction.execute((status) -> {
+            status.setRollbackOnly();
+            return List.of(delete.get(),
+                    this.cluster.hub().erase(ErasureSelector.ofPrefix("durable", account.entityId())));
+        });
+        assertThat(undone).allMatch(CompletableFuture::isCancelled);
+        assertThat(account.call().amounts()).containsExactly(1L);
+
+        transaction.<CompletableFuture<?>>execute((_) -> delete.get()).join();
+        assertThat(account.call().amounts()).isEmpty();
+    }
+
+    @Test
+    @Tag("variation")
+    @Tag("transactions")
+    void stateCannotBeSetAfterItsDeletion() throws Exception {
+        Handle account = this.cluster.create("durable");
+        account.call().plain(script((a) -> a.add(1)));
+        assertThatThrownBy(() -> account.call().plain(script((a) -> {
+            a.hub()
+                .deleteEntity(Accounts.Account.class, account.entityId(),
+                        CallOptions.defaults().withEntityType("durable"))
+                .join();
+            a.state().set(new Entries(List.of(2L)));
+        }))).hasMessageContaining("has deleted itself");
+        assertThat(account.call().amounts()).containsExactly(1L);
+    }
+
+    @Test
+    @Tag("variation")
+    @Tag("state")
+    void changeInPlaceFailsInRun() {
+        CompletableFuture<Throwable> nextRead = new CompletableFuture<>();
+        this.cluster.start("running", script((a) -> {
+            a.add(1);
+            nextRead.complete(catchThrowable(a::amounts));
+        }));
+        assertThat(nextRead.join()).hasMessageContaining("changed in place");
+    }
+
+    @Test
+    @Tag("variation")
+    @Tag("messages")
+    void pausedGroupDoesNotHoldBackAnotherGroupOfTheSameThread() {
+        Handle receiver = this.cluster.create("durable");
+        MessageSelector paused = MessageSelector.ofGroup(receiver.entityId());
+        this.cluster.hub().pauseMessages(paused, Duration.ofDays(1));
+        this.cluster.hub().send(receiver.message((a) -> a.add(1)).inGroup(receiver.entityId()));
+        this.cluster.hub().send(receiver.message((a) -> a.add(2)).inGroup("another tenant"));
+        await().until(() -> receiver.call().amounts().contains(2L));
+        this.cluster.hub().resumeMessages(paused);
+        await().until(() -> receiver.call().amounts().contains(1L));
     }
 
     @Test

@@ -371,11 +371,12 @@ abstract class MessageContract {
             .members()
             .forEach((member) -> assertThat(member.hub().messagePauses()).containsExactly(pause));
         LongStream.range(0, 5).forEach((i) -> this.hub.send(deposit(10 + i).inGroup(group)));
-        this.hub.send(deposit(15).inGroup("other"));
+
         this.sender.call().plain(script((a) -> {
             a.hub().send(deposit(1).inGroup("other"));
             a.hub().send(deposit(2));
-            a.hub().send(deposit(16).inGroup(group));
+            a.hub().send(deposit(15).inGroup(group));
+            a.hub().send(deposit(16).inGroup("other"));
         }));
         this.receiver.awaitState(1L, 2L);
         MessageStore store = database().messages();

@@ -8,6 +8,7 @@ import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartOptions;
 import io.processhub.StartResult;
+import io.processhub.StopResult;
 import io.processhub.support.TestHubs;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,7 +26,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Tests starts that are deferred until the application's transaction commits. */
+/**
+ * Tests starts and stops that are deferred until the application's transaction commits.
+ */
 @Tag("transactions")
 @Tag("supervision")
 class StartAfterCommitClusterTest {
@@ -92,6 +95,37 @@ class StartAfterCommitClusterTest {
 
                 }));
         assertThat(answer.get(30, TimeUnit.SECONDS).orThrow().ids()).containsExactly("after");
+    }
+
+    @Test
+    void stopWaitsForTheCommitOfAWritingTransaction() {
+        start("stopped").join().orThrow();
+        assertThat(this.transaction.<CompletableFuture<StopResult>>execute((status) -> {
+            status.setRollbackOnly();
+            return hub.stop("stopped");
+        })).isCancelled();
+        assertThat(this.transaction.<CompletableFuture<StopResult>>execute((status) -> {
+            Object savepoint = status.createSavepoint();
+            CompletableFuture<StopResult> undone = hub.stop("stopped");
+            status.rollbackToSavepoint(savepoint);
+            return undone;
+        })).isCancelled();
+        assertThat(hub.find("stopped")).isPresent();
+
+        CompletableFuture<Boolean> existed = this.transaction.execute((status) -> {
+            CompletableFuture<Boolean> pending = hub.stopIfPresent("stopped");
+            status.rollbackToSavepoint(status.createSavepoint());
+            assertThatIllegalStateException().isThrownBy(pending::join).withMessageContaining("only after the commit");
+            return pending;
+        });
+        assertThat(existed.join()).isTrue();
+    }
+
+    @Test
+    void stopDoesNotWaitForAReadOnlyTransaction() {
+        start("read").join().orThrow();
+        this.transaction.setReadOnly(true);
+        this.transaction.executeWithoutResult((_) -> hub.stop("read").join().orThrow());
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
+import io.processhub.HubEntity;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.PlainApplication;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 import org.springframework.boot.test.system.CapturedOutput;
@@ -28,6 +31,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.Caching;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -49,6 +53,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests Spring's annotations on child classes. */
@@ -149,14 +154,45 @@ class SpringAnnotationsClusterTest {
     void unsafeAnnotationsAreReportedAndOtherProxiesWork(CapturedOutput output) {
         ProcessHubTemplate hub = this.members.startHub(Application.class);
         String type = Advised.class.getName();
-        assertThat(output)
-            .contains("@Cacheable on " + type + ".read:", "@CachePut on " + type + ".write:",
-                    "@CacheEvict on " + type + ".evict:", "@Async on " + type + ".later:",
-                    "Add the child's id to the key", "Remove @Async")
-            .doesNotContain(type + ".readOwn");
+        assertThat(output).contains("@Async on " + type + ".later:", "Remove @Async");
         hub.start(ChildSpec.of("a", Advised.class)).join().orThrow();
         assertThat(hub.ask("a", "go", String.class).join()).isEqualTo("attempt 2, transaction true");
         await().until(() -> seen("advised").contains("transaction true"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = { Cached.class, CachedInAGroup.class })
+    void cacheWithoutAKeyFailsTheStartup(Class<?> type) {
+        assertThatThrownBy(() -> this.members.start(List.of(TestApplications.Plain.class, type)))
+            .hasStackTraceContaining(type.getName() + ".get has no key");
+    }
+
+    @HubEntity("cached")
+    static class Cached implements Address {
+
+        @Override
+        @Cacheable("addresses")
+        public String get() {
+            return "address";
+        }
+
+    }
+
+    @HubProcess("cached")
+    static class CachedInAGroup implements Address {
+
+        @Override
+        @Caching(put = @CachePut("addresses"))
+        public String get() {
+            return "address";
+        }
+
+    }
+
+    interface Address {
+
+        String get();
+
     }
 
     record Price(int value) {
@@ -323,17 +359,12 @@ class SpringAnnotationsClusterTest {
             seen("advised").add("transaction " + TransactionSynchronizationManager.isActualTransactionActive());
         }
 
-        @Cacheable("values")
-        public int read() {
-            return 1;
-        }
-
         @Cacheable(cacheNames = "values", key = "#root.target.id")
         public int readOwn() {
             return 1;
         }
 
-        @CachePut("values")
+        @CachePut(cacheNames = "values", keyGenerator = "perChild")
         public int write() {
             return 1;
         }

@@ -37,7 +37,7 @@ public record MigrationProperties(@DefaultValue(MigrationProperties.COLD_SWAP) S
      * @param handover Whether a moving child hands its state over to the new instance.
      * The hot-swap options handover-data-wait and on-handover-failure then apply too.
      */
-    public record ColdSwapOptions(@DefaultValue("24") int maxConcurrentMoves, @DefaultValue("false") boolean handover) {
+    public record ColdSwapOptions(@DefaultValue("24") int maxConcurrentMoves, @DefaultValue("true") boolean handover) {
     }
 
     /**
@@ -45,7 +45,8 @@ public record MigrationProperties(@DefaultValue(MigrationProperties.COLD_SWAP) S
      *
      * @param retention Maximum time for which the old instance keeps running alongside
      * the new one. Applies only without handover.
-     * @param handover Whether a moving child hands its state over to the new instance.
+     * @param handover Whether a moving child hands its state over to the new instance. If
+     * false, both instances run at once.
      * @param handoverDataWait Maximum time for a child to export and save its state, and
      * to report whether it is ready to move.
      * @param onHandoverFailure Action to take if the state of a child cannot be handed
@@ -57,7 +58,7 @@ public record MigrationProperties(@DefaultValue(MigrationProperties.COLD_SWAP) S
      * @param maxConcurrentMoves Maximum number of children that move off one member at
      * the same time. Raised to at least 256 while the member is leaving.
      */
-    public record HotSwapOptions(@DefaultValue("5s") Duration retention, @DefaultValue("false") boolean handover,
+    public record HotSwapOptions(@DefaultValue("5s") Duration retention, @DefaultValue("true") boolean handover,
             @DefaultValue("3s") Duration handoverDataWait,
             @DefaultValue("stay") HandoverSettings.OnFailure onHandoverFailure,
             @DefaultValue("10s") Duration childMigrationTimeout, @DefaultValue("10m") Duration maxDeferTime,
