@@ -119,7 +119,7 @@ class PauseClusterTest {
 
     @Test
     void endingIsKnownToAMemberThatJoinsAfterTheOthersHaveEndedTheChildren() {
-        try (ClusterTestKit cluster = kit().start(1)) {
+        try (ClusterTestKit cluster = kit().properties("processhub.sources.keep-removed=0s").start(1)) {
             ProcessHubTemplate hub = cluster.hub();
             MemberId first = hub.localMember().id();
             Instant before = Instant.now().minusSeconds(5);
