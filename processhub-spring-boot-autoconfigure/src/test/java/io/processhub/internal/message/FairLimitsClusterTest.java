@@ -91,7 +91,7 @@ class FairLimitsClusterTest {
         Timings.report("A message overtakes a campaign of 600", Collections.max(starts), 20, "starts");
         // The first message is at the end of the campaign, and starts in place of the
         // second.
-        hub.send(Mailing.message("ordered", "second").withPriority(Priority.HIGH));
+        hub.send(Mailing.message("ordered", "second").inGroup("campaign").withPriority(Priority.HIGH));
         await().until(() -> Mailing.texts().containsAll(List.of("first", "second")));
         assertThat(Mailing.texts()).as("all have overtaken the campaign")
             .hasSizeLessThan(550)

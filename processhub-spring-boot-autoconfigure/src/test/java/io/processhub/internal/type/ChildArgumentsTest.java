@@ -106,7 +106,8 @@ class ChildArgumentsTest {
 
     @Test
     void unknownPropertiesAreIgnoredWhenChildIsCreated() throws Exception {
-        Json newer = new Json("{\"symbol\": \"A\", \"poll\": \"PT1S\", \"added\": true}");
+        Json newer = new Json(
+                "{\"symbol\": \"A\", \"poll\": \"PT1S\", \"side\": null, \"at\": null, \"levels\": null, \"added\": true}");
         assertThat(types(Feed.class).create(ChildSpec.of("a", "feed", newer)).args())
             .isEqualTo(new Feed.Args("A", Duration.ofSeconds(1), null, null, null));
     }
