@@ -130,7 +130,8 @@ class ApplicationLifecycleJvmTest {
                     .start(applications.cluster
                         .properties(TestCluster.merge(List.of(TestCluster.LONG_LEASE), children())))) {
             other.awaitLog("60 started");
-            ProcessHubTemplate hub = applications.start(Application.class).getBean(ProcessHubTemplate.class);
+            ProcessHubTemplate hub = applications.start(Application.class, children())
+                .getBean(ProcessHubTemplate.class);
             await().until(() -> !hub.children(Scope.LOCAL).isEmpty());
 
             assertThat(other.stop()).isEqualTo(128 + 15);
