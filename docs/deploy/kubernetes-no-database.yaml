@@ -14,6 +14,7 @@ data:
     server: {port: 8080, shutdown: graceful}
     processhub:
       partition-tolerance: {strategy: majority-quorum, majority-quorum: {initial-cluster-size: 3}}
+      durability: {store: none}            # states are lost if all members stop
       cluster:
         bind-address: ${POD_IP}
         member-name: ${POD_NAME}           # identifies a voter that returns with a new address

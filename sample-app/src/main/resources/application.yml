@@ -73,6 +73,5 @@ management:
 logging:
   level:
     com.zaxxer: warn
-    io.processhub.HubScheduled: error   # no warning about divergence, because a summary that is logged twice is harmless
     org.apache: warn
     org.springframework: warn

@@ -170,7 +170,7 @@ public @interface HubProcess {
 
     /**
      * Whether children of this type and their state are stored in the hub's durable
-     * store. Has no effect unless {@code processhub.durability.store} is set.
+     * store. Has no effect unless the hub has such a store.
      * <p>
      * The spec of an excluded child has the metadata entry
      * {@code processhub.durable=false}. Stop all children of the type before changing

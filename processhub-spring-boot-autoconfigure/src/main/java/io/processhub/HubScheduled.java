@@ -21,10 +21,8 @@ import java.lang.annotation.Target;
  * runs twice, provided that the hub uses a quorum strategy or the network is not
  * partitioned.
  * <p>
- * Under the {@code divergence} strategy, each member warns about duplicate runs at
- * startup. If they are harmless, set {@code logging.level.io.processhub.HubScheduled} to
- * {@code error}. An invalid attribute, a duplicate name or an unusable method, such as an
- * {@code @Async} one, fails the startup.
+ * An invalid attribute, a duplicate name or an unusable method, such as an {@code @Async}
+ * one, fails the startup.
  * <p>
  * A schedule follows the clock of its member, which is the application's {@code Clock}
  * bean if there is exactly one. A wrong clock makes runs early or late, but does not

@@ -79,6 +79,7 @@ class RegistriesTest {
                         "processhub.cluster.join.mode=discovery-client", "processhub.cluster.join.min-members=2",
                         "processhub.partition-tolerance.strategy=majority-quorum",
                         "processhub.partition-tolerance.majority-quorum.initial-cluster-size=3",
+                        "processhub.cluster.ssl.generate-keys=false", "processhub.durability.store=none",
                         "management.endpoint.health.group.readiness.include=readinessState,processHub"))
             .toList();
     }

@@ -158,7 +158,7 @@ class DeploymentIT {
     @Tag("long")
     @Test
     void outsidersDoNotJoinAndASuccessorNeverRunsBesideItsPredecessor() throws Exception {
-        try (Deployment platform = new Deployment("outsiders", 5)) {
+        try (Deployment platform = new Deployment("outsiders", 6)) {
             List<Instance> production = begin(platform);
             String host = platform.net.here().getHostAddress();
             String server = " -U test -h " + host + " -p " + platform.postgres.port();
@@ -183,13 +183,12 @@ class DeploymentIT {
 
             platform.expectFailures();
             platform.links.isolate(1);
-            Instance successor = platform.launch(WORKER);
-            await().ignoreExceptions()
-                .untilAsserted(() -> assertThat(List.of(successor.jvm().log(), successor.health()))
-                    .allMatch((text) -> text.contains("[10.77.0.1:5701]. Open TCP port 5701")));
-            assertThat(successor.isReady()).isFalse();
+            Instance early = platform.launch(WORKER);
+            assertThat(early.jvm().exitCode()).isOne();
+            assertThat(early.jvm().log()).contains("cannot join the running members at [10.77.0.1:5701]");
             Shell.run(List.of("ip netns exec " + platform.net.namespace(1)
                     + " nft insert rule inet faults input tcp sport " + platform.postgres.port() + " drop"));
+            Instance successor = platform.launch(WORKER);
             await().until(successor::isReady);
             platform.awaitMonitors();
             platform.links.heal();
@@ -219,14 +218,14 @@ class DeploymentIT {
     @Tag("long")
     @Tag("weekly")
     @Test
-    void withoutThePresetTwoClustersAreReported() throws Exception {
+    void withoutThePresetASecondMachineFailsStartup() throws Exception {
         try (Deployment platform = new Deployment("old", 4)) {
             platform.expectFailures();
-            List<Instance> separate = platform.deploy(2, WORKER, "processhub.preset=none");
-            await().until(() -> separate.stream()
-                .allMatch((instance) -> instance.health().contains("otherCluster")
-                        && instance.jvm().log().contains("processhub.preset=database")));
-            platform.stop(separate);
+            List<Instance> first = platform.deploy(1, WORKER, "processhub.preset=none");
+            Instance second = platform.launch(WORKER, "processhub.preset=none");
+            assertThat(second.jvm().exitCode()).isOne();
+            assertThat(second.jvm().log()).contains("cannot join the running members", "processhub.preset=database");
+            platform.stop(first);
             List<Instance> switched = platform.deploy(2, WORKER, "processhub.cluster.ssl.generate-keys=false");
             platform.addMonitors(switched.getFirst());
             assertThat(platform.capture(() -> platform.verify("switched", switched)).contains(Deployment.MEMO))

@@ -124,7 +124,8 @@ final class FaultCluster implements AutoCloseable {
                     "--processhub.cluster.join.members=" + this.net.members()
                         .mapToObj((member) -> Net.address(member) + ":" + PORT)
                         .collect(Collectors.joining(",")),
-                    "--processhub.partition-tolerance.strategy=" + this.strategy, SampleCluster.HEARTBEAT_TIMEOUT));
+                    "--processhub.partition-tolerance.strategy=" + this.strategy, SampleCluster.HEARTBEAT_TIMEOUT,
+                    "--processhub.cluster.ssl.generate-keys=false"));
         }
         arguments.addAll(this.options);
         arguments.addAll(FaultSuite.options(this.strategy));

@@ -12,7 +12,7 @@
  * <p>
  * The SSL bundle can be in PEM or JKS form. A member reads no cluster data from a peer
  * before both have presented a trusted certificate. Reloading the bundle affects only new
- * connections. A member that listens beyond loopback without TLS logs a warning.
+ * connections.
  * <p>
  * A handshake times out after 10 seconds. A member holds at most 128 unauthenticated
  * connections, and closes the oldest to make room. Incoming handshakes use at most one

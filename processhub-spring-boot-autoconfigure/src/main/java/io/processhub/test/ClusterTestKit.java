@@ -19,6 +19,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Member;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.autoconfigure.DerivedDefaults;
 import io.processhub.internal.autoconfigure.TestRows;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hub.LocalHub;
@@ -88,7 +89,8 @@ public final class ClusterTestKit implements AutoCloseable {
         this.properties.putAll(Map.of("server.port", "0", "spring.jmx.enabled", "false", "spring.main.banner-mode",
                 "off", "processhub.cluster.name", "test-" + this.id, "processhub.cluster.port",
                 String.valueOf(FreePorts.first(PORTS)), "processhub.cluster.bind-address", "127.0.0.1",
-                "processhub.cluster.join.mode", "single", "processhub.cluster.join.min-members", "1"));
+                "processhub.cluster.join.mode", "single", "processhub.cluster.join.min-members", "1",
+                DerivedDefaults.TEST, "true"));
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
+import io.processhub.internal.autoconfigure.DerivedDefaults;
 import io.processhub.internal.autoconfigure.TestRows;
 import io.processhub.internal.autoconfigure.properties.ClusterProperties;
 import io.processhub.internal.test.FreePorts;
@@ -47,6 +48,7 @@ final class IsolatedHubSettings implements BeanDefinitionRegistryPostProcessor {
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
         MutablePropertySources sources = this.environment.getPropertySources();
+        sources.addLast(new MapPropertySource(DerivedDefaults.TEST, Map.of(DerivedDefaults.TEST, true)));
         if (isClusterConfigured(sources)) {
             return;
         }

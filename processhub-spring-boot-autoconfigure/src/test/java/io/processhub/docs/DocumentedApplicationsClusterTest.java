@@ -20,6 +20,7 @@ import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestCluster;
 import io.processhub.support.TwoHubsApplication;
 import io.processhub.support.WebMember;
 import org.junit.jupiter.api.AutoClose;
@@ -106,7 +107,8 @@ class DocumentedApplicationsClusterTest {
 
     private WebMember startPrices(String settings) {
         ConfigurableApplicationContext context = this.applications.start(PricesApplication.class, settings,
-                "spring.main.web-application-type=servlet", "server.address=127.0.0.1", "server.port=0");
+                TestCluster.PRODUCT_DEFAULTS, "spring.main.web-application-type=servlet", "server.address=127.0.0.1",
+                "server.port=0");
         return new WebMember(context, "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port"));
     }
 

@@ -99,7 +99,10 @@ class SharedDatabaseClusterTest {
     @Test
     void aClusterTestKitHasItsOwnArbiterRow() {
         List<?> before = rows();
-        try (ClusterTestKit cluster = TestApplications.kit(Application.class).properties(properties()).start(2)) {
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class)
+            .properties(properties())
+            .properties("processhub.durability.store=none")
+            .start(2)) {
             cluster.leave(cluster.members().getFirst());
             cluster.hub().start(ChildSpec.of("a", SleepingChild.class)).join().orThrow();
             cluster.awaitRunning("a");

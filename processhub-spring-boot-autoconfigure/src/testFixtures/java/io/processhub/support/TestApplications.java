@@ -101,7 +101,7 @@ public final class TestApplications implements AutoCloseable {
         defaults.addAll((this.presetDatabase == null) ? List.of(this.cluster.properties())
                 : List.of("spring.main.banner-mode=off", "logging.level.io.processhub=info",
                         "spring.application.name=" + sources.getFirst().getSimpleName(),
-                        "test.database=" + this.presetDatabase, "processhub.preset=database",
+                        "test.database=" + this.presetDatabase, "processhub.preset=database", TestCluster.TEST_DEFAULTS,
                         "processhub.cluster.bind-address=127.0.0.1",
                         "processhub.cluster.port=" + FixedPlacement.ports()));
         defaults.addAll(List.of(this.common));

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
+import io.processhub.internal.autoconfigure.DerivedDefaults;
+
 /**
  * The settings of an isolated cluster, which has a unique name and its own port range.
  */
@@ -19,6 +21,15 @@ public final class TestCluster {
     public static final Duration LEASE = Duration.ofMillis(2500);
 
     public static final String LONG_LEASE = "processhub.lease-duration=" + LEASE.toMillis() + "ms";
+
+    /**
+     * Applies the defaults of {@code @SpringBootTest}, under which a hub without a
+     * database needs no further settings.
+     */
+    public static final String TEST_DEFAULTS = DerivedDefaults.TEST + "=true";
+
+    /** Overrides {@link #TEST_DEFAULTS}. */
+    public static final String PRODUCT_DEFAULTS = DerivedDefaults.TEST + "=false";
 
     private final String name = "test-" + UUID.randomUUID();
 
@@ -36,8 +47,10 @@ public final class TestCluster {
      * Return the properties of a member of this cluster. The given ones take precedence.
      */
     public String[] properties(String... more) {
-        return merge(List.of("spring.main.banner-mode=off", "logging.level.io.processhub=info",
-                "processhub.cluster.name=" + this.name, "processhub.cluster.port=" + this.port), more);
+        return merge(
+                List.of("spring.main.banner-mode=off", "logging.level.io.processhub=info",
+                        "processhub.cluster.name=" + this.name, "processhub.cluster.port=" + this.port, TEST_DEFAULTS),
+                more);
     }
 
     /** Combine properties, of which the last one with each name applies. */

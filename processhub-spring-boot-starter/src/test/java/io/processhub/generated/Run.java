@@ -134,8 +134,8 @@ final class Run implements AutoCloseable {
                 "test.schedules=" + this.plan.has(Feature.SCHEDULES),
                 "test.own-data-source=" + this.plan.has(Setting.OWN_DATA_SOURCE),
                 "test.idle-timeout=" + (this.plan.has(Setting.SHORT_IDLE_TIMEOUT) ? "200ms" : "10m"),
-                // The manual names these for slow methods and for schedules.
-                "processhub.calls.blocked-after=1m", "logging.level.io.processhub.HubScheduled=error"));
+                // The manual names this for slow methods.
+                "processhub.calls.blocked-after=1m"));
         // A lease must outlast its renewal.
         boolean shortLease = this.plan.isDisruptive() && this.plan.latency().toMillis() <= 300;
         properties.add("processhub.lease-duration=" + (shortLease ? "1s" : "5s"));

@@ -24,7 +24,7 @@ import org.springframework.core.env.MapPropertySource;
 /**
  * Lets the sample run without {@code spring.datasource.url}: on {@code sample.database}
  * if that is set, or else on the {@link LocalDatabase}. An application that always has
- * that URL needs only {@code processhub.preset=database}.
+ * that URL needs no such class.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnExpression("environment.containsProperty('sample.database') or '${processhub.durability.store:}'.equalsIgnoreCase('jdbc')")
@@ -57,6 +57,9 @@ class Database {
                     && "auto".equals(environment.getProperty("processhub.cluster.join.mode", "auto"))
                     && "127.0.0.1".equals(environment.getProperty("server.address"))) {
                 defaults.put("processhub.durability.store", "jdbc");
+            }
+            else if (!environment.containsProperty("processhub.preset")) {
+                defaults.put("processhub.durability.store", "none");
             }
         }
         environment.getPropertySources().addLast(new MapPropertySource("sample database", defaults));

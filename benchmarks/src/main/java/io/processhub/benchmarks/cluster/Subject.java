@@ -89,8 +89,9 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
                     TOLERANCE + "static-quorum.quorum-size=2");
             case "majority-quorum" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind,
                     TOLERANCE + "majority-quorum.initial-cluster-size=3");
-            case "database" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind,
-                    "--processhub.durability.initialize-schema=always", "--benchmark.database=" + databaseUrl());
+            case "database" ->
+                hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind, "--processhub.durability.store=none",
+                        "--processhub.durability.initialize-schema=always", "--benchmark.database=" + databaseUrl());
             case "divergence", "dynamic-quorum" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind);
             default -> throw new IllegalArgumentException(
                     "strategies: " + name + " (expected: a name that docs/contributing/benchmarks.md lists)");
@@ -120,7 +121,11 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
     }
 
     private static Subject hub(String name, String child, List<String> phases, String... arguments) {
-        return new Subject(name, MemberApplication.class, List.of(), List.of(arguments), child, phases);
+        // Without a strategy, a frozen member would never be replaced.
+        List<String> all = Stream.of(arguments).anyMatch((argument) -> argument.startsWith(TOLERANCE))
+                ? List.of(arguments)
+                : Stream.concat(Stream.of(TOLERANCE + "strategy=divergence"), Stream.of(arguments)).toList();
+        return new Subject(name, MemberApplication.class, List.of(), all, child, phases);
     }
 
     /** Create a self-signed certificate, and return the arguments that use it. */

@@ -9,7 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 
 /** A durable entity that confirms each deposit. */
 @HubProcess(value = Deposits.ACTIVE, idleTimeout = "10m")
-@ConditionalOnProperty("processhub.durability.store")
+@ConditionalOnProperty(name = "processhub.durability.store", havingValue = "jdbc")
 class WalletEntity implements Wallet, Echo, Handover<WalletEntity.Balance> {
 
     private final ChildContext<Void> child;
@@ -47,7 +47,7 @@ class WalletEntity implements Wallet, Echo, Handover<WalletEntity.Balance> {
 
     /** A wallet that is soon passivated, and records when it is. */
     @HubProcess(value = Deposits.PASSIVATING, idleTimeout = Deposits.IDLE_SECONDS + "s")
-    @ConditionalOnProperty("processhub.durability.store")
+    @ConditionalOnProperty(name = "processhub.durability.store", havingValue = "jdbc")
     static class Passivating extends WalletEntity implements ChildLifecycle {
 
         private final Journal journal;

@@ -74,7 +74,6 @@ final class ClusterReadiness implements SmartLifecycle {
         List<LocalHub> hubs = this.parts.stream().map(HubParts::hub).toList();
         AvailabilityChangeEvent.publish(this.context, LivenessState.CORRECT);
         try (StartupWait _ = StartupWait.begin("until this member has joined the running members or replaced them")) {
-            // An arbiter lets one of two isolated members proceed.
             while (hubs.stream().filter(LocalHub::isAlive).anyMatch((hub) -> isJoining(hub, members))) {
                 Thread.sleep(50);
             }
@@ -102,10 +101,8 @@ final class ClusterReadiness implements SmartLifecycle {
     }
 
     private static boolean isJoining(LocalHub hub, DatabaseDirectory members) {
-        if (!hub.vitals().arbitrated() || hub.isCallOnly()) {
-            return members.isIsolated();
-        }
-        return !hub.quorum().held() && (!hub.isAwaitingAbsentVoters() || members.hasOutsiders());
+        return hub.vitals().arbitrated() && !hub.isCallOnly() && !hub.quorum().held()
+                && (!hub.isAwaitingAbsentVoters() || members.hasOutsiders());
     }
 
     private void onStartup(ApplicationEvent event) {

@@ -15,6 +15,7 @@ import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.MemberTable;
 import io.processhub.internal.runtime.StartupWait;
 import io.processhub.internal.store.jdbc.JdbcMemberTable;
+import io.processhub.internal.store.jdbc.dialect.UnsupportedDatabaseException;
 import io.processhub.internal.store.jdbc.session.HubConnectionPool;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.NotStoredException;
@@ -47,7 +48,7 @@ record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
             ObjectProvider<DataSource> databases, ConfigurableListableBeanFactory beans) {
         ClusterProperties cluster = properties.cluster();
         ClusterProperties.Ssl ssl = PropertyValidation.under("processhub.cluster", cluster.ssl()::validated);
-        boolean generatesKeys = ssl.generateKeys() && ssl.bundle() == null;
+        boolean generatesKeys = ssl.generatesKeys();
         if (TrainingRun.isActive()
                 || (!generatesKeys && cluster.join().mode() != ClusterProperties.Join.Mode.DATABASE)) {
             return NONE;
@@ -57,7 +58,8 @@ record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
         if (database == null) {
             throw new HubStartException(
                     "The cluster is formed through the database (processhub.preset, cluster.join.mode or cluster.ssl.generate-keys), but the application has no DataSource, or several.",
-                    "Add org.springframework.boot:spring-boot-starter-jdbc and a driver, and set spring.datasource.url. Of several DataSources, mark one with @Primary or @ProcessHubDataSource.");
+                    "Add org.springframework.boot:spring-boot-starter-jdbc and a driver, and set spring.datasource.url. Of several DataSources, mark one with @Primary or @ProcessHubDataSource."
+                            + DatabaseSchema.WITHOUT_DATABASE);
         }
         DurabilityProperties durability = properties.durability();
         DatabaseSchema schema = new DatabaseSchema(database,
@@ -65,7 +67,13 @@ record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
         Duration limit = PropertyValidation.under(DurableDatabase.PREFIX, durability::checkedTimeLimit);
         String url = schema.awaitDatabase();
         HubDataSources.runInitializers(beans);
-        schema.prepare(durability);
+        try {
+            schema.prepare(durability);
+        }
+        catch (UnsupportedDatabaseException ex) {
+            throw new HubStartException("The cluster is formed through the database, but " + ex.getMessage() + ".",
+                    "Point the DataSource at a supported database." + DatabaseSchema.WITHOUT_DATABASE, ex);
+        }
         DataSource connection = HubDataSources.forMemberTable(database, durability.connections() > 0, limit,
                 schema.tables());
         if (connection instanceof HubConnectionPool own) {

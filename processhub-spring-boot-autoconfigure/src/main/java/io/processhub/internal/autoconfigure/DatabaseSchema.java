@@ -21,6 +21,10 @@ import org.springframework.jdbc.datasource.init.ScriptException;
 /** Creates or verifies the hub's tables at startup, for every feature that uses one. */
 record DatabaseSchema(DataSource database, DurableTables tables) {
 
+    /** The advice for an application that has got the preset without asking for it. */
+    static final String WITHOUT_DATABASE = " If the hub should not use the database, set processhub.durability.store"
+            + " to none, and do not set processhub.preset.";
+
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
     /**
@@ -60,7 +64,9 @@ record DatabaseSchema(DataSource database, DurableTables tables) {
                         "The ProcessHub tables are missing or outdated: the database lacks "
                                 + String.join(", ", this.tables.findMissing(this.database)) + ". The script " + script()
                                 + " in the ProcessHub jar creates or upgrades them.",
-                        adviseOnScript() + " Alternatively, set processhub.durability.initialize-schema to always.");
+                        adviseOnScript() + " Alternatively, set processhub.durability.initialize-schema to always."
+                                + " If members are running without these tables, stop them all first."
+                                + WITHOUT_DATABASE);
             }
             this.tables.create(this.database);
         }

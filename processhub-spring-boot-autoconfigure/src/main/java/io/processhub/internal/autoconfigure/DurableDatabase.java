@@ -19,6 +19,7 @@ import io.processhub.internal.store.StateRows;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcChildTable;
+import io.processhub.internal.store.jdbc.JdbcOwnership;
 import io.processhub.internal.store.jdbc.JdbcTransactionalStore;
 import io.processhub.internal.store.jdbc.SchemaCheck;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
@@ -61,8 +62,12 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
             throw noneOf(List.of(beans.getBeanNamesForType(DataSource.class)));
         }
         HubDataSources.reportIfOnlyCandidate(beans);
-        HubDataSources.runInitializers(beans);
         DurableTables tables = PropertyValidation.under(PREFIX, properties::toTables);
+        if (!TrainingRun.isActive()) {
+            // Only the database shows whose hub this is, and which members are running.
+            new DatabaseSchema(database, tables).awaitDatabase();
+        }
+        HubDataSources.runInitializers(beans);
         Duration limit = PropertyValidation.under(PREFIX, properties::checkedTimeLimit);
         int size = PropertyValidation.under(PREFIX, properties::checkedConnections);
         DataSource connections;
@@ -80,6 +85,15 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
         }
         return new DurableDatabase(database, connections, tables, limit,
                 TestRows.idForChildren(hubId, database, tables, beans));
+    }
+
+    /** Return whether this member runs on a database that other processes can use. */
+    boolean isShared() {
+        return !TrainingRun.isActive() && !DurableTables.isEmbedded(this.connections);
+    }
+
+    JdbcOwnership ownership() {
+        return new JdbcOwnership(new SqlExecutor(this.connections, this.timeout), this.tables.prefix() + "STATE");
     }
 
     /** Return the rows of states, keys and messages. */

@@ -19,7 +19,9 @@ import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.autoconfigure.properties.StaticChildren;
 import io.processhub.internal.hazelcast.BackupZones;
 import io.processhub.internal.hazelcast.HazelcastMember;
+import io.processhub.internal.hazelcast.LiveMembersBarrier;
 import io.processhub.internal.hazelcast.MemberTls;
+import io.processhub.internal.hazelcast.OtherClusterDetector;
 import io.processhub.internal.hazelcast.TlsBarrier;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
@@ -75,7 +77,7 @@ public class HazelcastConfiguration {
     ManagedMember processHubOwnMember(ObjectProvider<HubSettings> settings, ObjectProvider<StaticChildren> children,
             JoinConfigurer joining, ObjectProvider<Config> configs, ObjectProvider<HubMaps> maps,
             ObjectProvider<ProcessHubProperties> properties, ObjectProvider<HazelcastMember.Starter> starters,
-            MemberTls tls, Environment environment) {
+            MemberTls tls, Environment environment, ListableBeanFactory beans) {
         return new ManagedMember(() -> {
             // Validate the properties of all hubs before the member joins a cluster.
             List<HubSettings> hubs = settings.orderedStream().toList();
@@ -92,7 +94,20 @@ public class HazelcastConfiguration {
                         (hub) -> LeaseCheck.ofApplications(hub, HazelcastHeartbeat.of(applications)));
                 return starter.start(tls.addTo(applications));
             }
-            Config config = complete(joining.config(hubs), maps, properties);
+            ClusterProperties cluster = properties.getObject().cluster();
+            StartupChecks.requireAddressOnPlatform(environment, cluster);
+            Config config = joining.config(hubs,
+                    (address) -> StartupChecks.requireChoicesBeyondLoopback(environment, address));
+            // Generated keys are trusted only by the members with the same database.
+            if (!cluster.ssl().generatesKeys() && !TestRows.isIsolated(beans)) {
+                beans.getBeanProvider(DurableDatabase.class)
+                    .stream()
+                    .filter(DurableDatabase::isShared)
+                    .findFirst()
+                    .ifPresent((database) -> config
+                        .setClusterName(config.getClusterName() + "/" + database.ownership().databaseId()));
+            }
+            complete(config, maps, properties);
             if (isVerboseLoggingEnabled(environment)) {
                 HazelcastConfigs.tellAll(config);
             }
@@ -158,8 +173,14 @@ public class HazelcastConfiguration {
                     "Define a Config bean instead, or declare the instance with @Bean(defaultCandidate = false).");
         }
         any.checkTls(tls);
+        // This includes an advertised address, and the application's own Hazelcast.
+        StartupChecks.requireChoicesBeyondLoopback(context.getEnvironment(),
+                any.cluster().inetAddress().getHostAddress());
         BackupZones.install(any.hazelcast(), properties.cluster().zone());
-        TlsBarrier matchingTls = new TlsBarrier(tls, any.hazelcast(), nodes.stream().map(HubNode::cluster).toList());
+        List<HazelcastCluster> hubs = nodes.stream().map(HubNode::cluster).toList();
+        TlsBarrier matchingTls = new TlsBarrier(tls, any.hazelcast(), hubs);
+        LiveMembersBarrier liveMembers = new LiveMembersBarrier(any.hazelcast(), hubs, joining.databaseDirectory(),
+                context.getBeanProvider(OtherClusterDetector.class).stream().toList(), joining.maxWait());
         return new MinMembersBarrier(
                 () -> any.hazelcast()
                     .getCluster()
@@ -169,7 +190,10 @@ public class HazelcastConfiguration {
                     .toList()
                     .size(),
                 properties.cluster().join().minMembers(), joining.maxWait(),
-                () -> AvailabilityChangeEvent.publish(context, LivenessState.CORRECT), matchingTls::await);
+                () -> AvailabilityChangeEvent.publish(context, LivenessState.CORRECT), (waiting) -> {
+                    liveMembers.await(waiting);
+                    matchingTls.await(waiting);
+                });
     }
 
     /** Return whether a Hazelcast logger is set to a level below {@code WARN}. */

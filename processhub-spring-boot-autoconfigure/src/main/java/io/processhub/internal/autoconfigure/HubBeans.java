@@ -145,6 +145,14 @@ public final class HubBeans {
         return this.properties.durability().store() != DurabilityProperties.Store.NONE;
     }
 
+    private String ownPrefix() {
+        return DerivedDefaults.prefixOf((this.view != null) ? this.view.name() : null);
+    }
+
+    private boolean isStoreChosen() {
+        return !DerivedDefaults.valueFor(environment(), ownPrefix(), DerivedDefaults.STORE).isEmpty();
+    }
+
     private boolean hasCustomStore() {
         return this.properties.durability().store() == DurabilityProperties.Store.CUSTOM;
     }
@@ -177,8 +185,30 @@ public final class HubBeans {
     DurableDatabase database() {
         // This bean waits for a database that is still starting.
         shared(DatabaseMembership.class);
-        return DurableDatabase.prepare(this.properties.durability(), this.properties.hubId(),
+        DurableDatabase database = DurableDatabase.prepare(this.properties.durability(), this.properties.hubId(),
                 this.application.databases(), this.factory);
+        if (!this.properties.cluster().callOnly() && !DerivedDefaults.isTest(environment()) && database.isShared()) {
+            requireOwnership(database);
+        }
+        return database;
+    }
+
+    private void requireOwnership(DurableDatabase database) {
+        String name = ApplicationName.of(environment(), this.factory);
+        String owner = database.ownership().claim(database.hubId(), name);
+        String property = ownPrefix() + "hub-id";
+        if (!owner.equals(name) && DerivedDefaults.value(environment(), property).isEmpty()) {
+            database.destroy();
+            throw new HubStartException(
+                    "Hub '%s' in this database belongs to the application '%s', but this application is '%s'."
+                        .formatted(database.hubId(), owner, name),
+                    """
+                            Add one of these lines to the configuration:
+                                %1$s=%2$s    (for another application, which gets its own children and states)
+                                %1$s=%3$s    (for the same application under a new name)
+                                processhub.cluster.call-only=true    (to call the children of '%4$s')"""
+                        .formatted(property, name.replaceAll("[@*]", "-"), database.hubId(), owner));
+        }
     }
 
     private Set<ChildKey> configuredKeys() {
@@ -288,9 +318,16 @@ public final class HubBeans {
     }
 
     SpringChildTypes types() {
-        return (this.view != null)
+        SpringChildTypes types = (this.view != null)
                 ? this.properties.toChildTypes(this.factory, this.view.name(), HubNames.of(environment()))
                 : this.properties.toChildTypes(this.factory, this.properties.hubId(), List.of(this.properties.hubId()));
+        if (!isStoreChosen() && !DerivedDefaults.isSet(environment(), "preset")) {
+            StartupChecks.requireChoiceForDatabase(this.factory.getBeanProvider(DataSource.class));
+        }
+        if (!isStoreChosen() && !this.properties.cluster().callOnly()) {
+            StartupChecks.requireNoState(types);
+        }
+        return types;
     }
 
     StaticChildren children() {
@@ -354,7 +391,7 @@ public final class HubBeans {
         HubNode node = get(HubNode.class);
         HazelcastStateStore map = new HazelcastStateStore(node.hazelcast(), this.properties.hubId(), mapTimeout(),
                 node.cluster()::roundTrip);
-        HubStores store = new HubStores(map);
+        HubStores store = new HubStores(map, null, (_) -> false, isStoreChosen());
         if (isDurable()) {
             List<String> durable = entityTypes.stream().filter(types::isDurable).toList();
 

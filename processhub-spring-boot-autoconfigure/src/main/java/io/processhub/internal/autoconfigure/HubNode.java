@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import com.hazelcast.client.HazelcastClientNotActiveException;
-import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.coordination.HubSettings;
 import io.processhub.hazelcast.ClusterSecret;
@@ -106,29 +105,24 @@ record HubNode(HazelcastInstance hazelcast, HazelcastCluster cluster) implements
     }
 
     /**
-     * Check that the member uses TLS if it is configured, and otherwise warn if other
-     * machines can reach the member.
+     * Check that the member uses TLS if it is configured.
      * @throws HubStartException if the application created the instance
      */
     void checkTls(MemberTls tls) {
         if (tls.isEnabled() && !tls.isIn(this.hazelcast.getConfig())) {
             throw cannotUseTls("a HazelcastInstance");
         }
-        Member member = this.hazelcast.getCluster().getLocalMember();
-        if (!tls.isEnabled() && !member.getSocketAddress().getAddress().isLoopbackAddress()) {
-            log.warn("This member listens on {} without TLS. Anyone who can reach that port or its traffic can read and"
-                    + " change the data of all children. Set processhub.cluster.ssl.bundle to authenticate and encrypt"
-                    + " the connections between members.", this.cluster.address());
-        }
     }
 
     /** Report that the application's Hazelcast may accept clients or multicast. */
     static HubStartException cannotUseTls(String bean) {
         return new HubStartException(
-                "processhub.preset, processhub.cluster.ssl.generate-keys or processhub.cluster.ssl.bundle is set, but the application provides "
+                "The database preset, processhub.cluster.ssl.generate-keys or processhub.cluster.ssl.bundle turns on TLS, but the application provides "
                         + bean + ". ProcessHub can protect only the Hazelcast member that it configures itself.",
                 "Remove the application's Hazelcast configuration, or create its instance in a method annotated with"
-                        + " @Bean(defaultCandidate = false). The hub then starts its own member, with TLS.");
+                        + " @Bean(defaultCandidate = false). The hub then starts its own member, with TLS."
+                        + " To use the database for storage alone, set processhub.durability.store to jdbc, and do not set"
+                        + " processhub.preset.");
     }
 
     @Override

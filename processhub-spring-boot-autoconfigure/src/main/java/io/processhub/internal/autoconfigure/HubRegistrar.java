@@ -63,12 +63,12 @@ public final class HubRegistrar implements BeanRegistrar {
 
     private static final String AUTHENTICATION = "processhub.calls.propagate-authentication";
 
-    private static final String JDBC = "org.springframework.jdbc.core.JdbcTemplate";
+    static final String JDBC = "org.springframework.jdbc.core.JdbcTemplate";
 
     @Override
     public void register(BeanRegistry registry, Environment environment) {
         if (environment instanceof ConfigurableEnvironment configurable) {
-            DatabasePreset.applyTo(configurable);
+            DerivedDefaults.applyAll(configurable);
         }
         if (environment.getProperty("processhub.calls.problem-details", "").equalsIgnoreCase("true")
                 && ClassUtils.isPresent("org.springframework.http.ProblemDetail", null)) {

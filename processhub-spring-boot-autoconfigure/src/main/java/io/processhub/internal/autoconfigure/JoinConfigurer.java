@@ -1,9 +1,9 @@
 package io.processhub.internal.autoconfigure;
 
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.hazelcast.config.Config;
@@ -52,13 +52,17 @@ record JoinConfigurer(ClusterProperties properties, Supplier<String> application
 
     private static final Duration REGISTRIES_WAIT = Duration.ofMinutes(2);
 
-    /** Create the member's configuration. The caller may modify it. */
-    Config config(List<HubSettings> hubs) {
+    /**
+     * Create the member's configuration. The caller may modify it.
+     * @param addressCheck receives the bind address, before anything is contacted
+     */
+    Config config(List<HubSettings> hubs, Consumer<String> addressCheck) {
         Mode mode = mode();
         String address = bindAddress(mode);
         HazelcastSettings settings = PropertyValidation.under(PREFIX,
                 () -> this.properties.toSettings(this.applicationName, toJoin(mode), address,
                         hubs.stream().map(HubSettings::partitionTolerance).toList()));
+        addressCheck.accept(address);
         Config config = HazelcastConfigs.of(settings);
         advertise(config);
         return switch (mode) {
@@ -139,7 +143,7 @@ record JoinConfigurer(ClusterProperties properties, Supplier<String> application
     }
 
     private static Config discover(MemberDirectory found, Config config, String address) {
-        log.info("Discovering members through {}.{}", found, isLoopback(address)
+        log.info("Discovering members through {}.{}", found, StartupChecks.isLoopback(address)
                 ? " This member listens on " + address + ", which other machines cannot reach." : "");
         return HazelcastDiscovery.by(found, config);
     }
@@ -172,7 +176,7 @@ record JoinConfigurer(ClusterProperties properties, Supplier<String> application
             return nonLoopback();
         }
         String address = MemberAddress.resolved(this.properties.bindAddress());
-        if (mode == Mode.KUBERNETES && isLoopback(address)) {
+        if (mode == Mode.KUBERNETES && StartupChecks.isLoopback(address)) {
             throw PropertyValidation.invalid(PREFIX + ".bind-address", address,
                     "Other pods cannot reach the loopback address " + address + ". Use this pod's IP address, or "
                             + FIRST_NON_LOOPBACK + ".");
@@ -187,15 +191,6 @@ record JoinConfigurer(ClusterProperties properties, Supplier<String> application
                     NEEDS_COMMONS.formatted("org.springframework.cloud.commons.util.InetUtils"));
         }
         return found.find();
-    }
-
-    private static boolean isLoopback(String address) {
-        try {
-            return InetAddress.ofLiteral(address).isLoopbackAddress();
-        }
-        catch (IllegalArgumentException ex) {
-            return false;
-        }
     }
 
 }

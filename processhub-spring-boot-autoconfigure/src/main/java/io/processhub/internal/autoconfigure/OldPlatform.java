@@ -24,7 +24,7 @@ final class OldPlatform implements ApplicationContextInitializer<ConfigurableApp
         check(SpringBootVersion.getVersion(), Runtime.version().feature());
         // A separate initializer would be loaded before the check, which fails on an old
         // JVM.
-        DatabasePreset.applyTo(context.getEnvironment());
+        DerivedDefaults.applyPreset(context.getEnvironment());
     }
 
     static void check(String boot, int java) {

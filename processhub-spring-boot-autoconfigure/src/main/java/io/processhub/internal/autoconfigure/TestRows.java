@@ -70,6 +70,11 @@ public final class TestRows implements DisposableBean {
 
     }
 
+    /** Return whether the hubs are isolated from other users of their database. */
+    static boolean isIsolated(ListableBeanFactory beans) {
+        return beans.containsBean(BEAN_NAME);
+    }
+
     /** Return the {@code hub_id} of the arbiter's row. */
     static String idForArbiter(String hubId, DataSource database, DurableTables tables, ListableBeanFactory beans) {
         TestRows test = beans.getBeanProvider(TestRows.class).getIfAvailable();

@@ -141,18 +141,6 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
         return this.problem;
     }
 
-    /**
-     * Return whether other workers are running, and this member is connected to none of
-     * them.
-     */
-    public boolean isIsolated() {
-        HazelcastInstance member = this.hazelcast;
-        return member != null && member.getCluster()
-            .getMembers()
-            .stream()
-            .allMatch((other) -> other.localMember() || other.isLiteMember()) && hasOutsiders();
-    }
-
     /** Return whether workers are running outside this member's cluster. */
     public boolean hasOutsiders() {
         HazelcastInstance member = this.hazelcast;
@@ -193,6 +181,10 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
                 && Time.nanos() - peer.since() < timeout.toNanos();
     }
 
+    TableHeartbeat heartbeat() {
+        return this.heartbeat;
+    }
+
     /** Record that this member has joined or formed a cluster. */
     public void joined(HazelcastInstance member) {
         this.hazelcast = member;
@@ -217,12 +209,7 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
 
     private boolean isTrusted(String certificate) {
         if (!isListed(certificate) && !this.failing && Time.hasPassed(this.nextLookup)) {
-            try {
-                this.heartbeat.read();
-            }
-            catch (RuntimeException ex) {
-                log.debug("Failed to look up a certificate.", ex);
-            }
+            this.heartbeat.tryRead();
             this.nextLookup = Time.after(LOOKUP_INTERVAL);
         }
         return isListed(certificate);

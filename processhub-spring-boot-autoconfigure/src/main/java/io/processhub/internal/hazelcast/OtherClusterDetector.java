@@ -35,8 +35,12 @@ public final class OtherClusterDetector implements AutoCloseable {
      * children.
      */
     public void start(HazelcastInstance hazelcast, String address, boolean arbitrated) {
+        Runnable beat = () -> this.heartbeat.beat(address, hazelcast.getCluster().getLocalMember().getUuid().toString(),
+                false, "");
+        // Of two members that start together, at least one finds the other.
+        beat.run();
         this.heartbeat.repeat(() -> {
-            this.heartbeat.beat(address, hazelcast.getCluster().getLocalMember().getUuid().toString(), false, "");
+            beat.run();
             List<String> others = this.heartbeat.outsiders(hazelcast, GRACE)
                 .stream()
                 .filter((other) -> !this.heartbeat.hasMet(other))
@@ -48,6 +52,10 @@ public final class OtherClusterDetector implements AutoCloseable {
                     + " If they are instances of one application, give them all processhub.preset=database and the same processhub.cluster settings, and let them reach each other's member port."
                     + " Otherwise, give each application its own processhub.hub-id or database.");
         });
+    }
+
+    TableHeartbeat heartbeat() {
+        return this.heartbeat;
     }
 
     private void report(@Nullable String found) {

@@ -145,6 +145,16 @@ final class TableHeartbeat implements AutoCloseable {
         this.peers = found;
     }
 
+    /** Read the other rows, or keep the previous ones if that fails. */
+    void tryRead() {
+        try {
+            read();
+        }
+        catch (RuntimeException ex) {
+            log.debug("Failed to read the rows of the other members.", ex);
+        }
+    }
+
     private boolean isOverdue(Peer peer) {
         return Time.nanos() - peer.since() > MISSED_BEATS * Math.max(this.interval.toNanos(), peer.period());
     }
@@ -160,6 +170,17 @@ final class TableHeartbeat implements AutoCloseable {
      */
     boolean hasFoundStaleRows() {
         return this.foundStale;
+    }
+
+    /**
+     * Return whether a worker's row is so recent that the next beat may show it to be
+     * alive.
+     */
+    boolean hasUndecidedWorkers() {
+        Duration proof = this.interval.multipliedBy(3).dividedBy(2).plus(this.latency.multipliedBy(2));
+        return peers().stream()
+            .anyMatch((peer) -> !peer.alive() && !peer.row().entry().callOnly() && !peer.row().entry().node().isEmpty()
+                    && peer.row().age().abs().compareTo(proof) < 0 && Time.since(peer.since()).compareTo(proof) < 0);
     }
 
     /** Return the other rows of the last successful read. */

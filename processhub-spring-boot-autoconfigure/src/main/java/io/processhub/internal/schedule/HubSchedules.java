@@ -100,7 +100,6 @@ public final class HubSchedules implements SmartInitializingSingleton, Disposabl
                 }
             }
             this.entries = found;
-            warnAboutDivergence(found);
         }
         return found;
     }
@@ -195,18 +194,6 @@ public final class HubSchedules implements SmartInitializingSingleton, Disposabl
 
         ((SpringChildTypes) hub.types()).addInternal(schedule.childId(),
                 this.beans.getBeanNamesForType(ScheduleChild.class)[0]);
-    }
-
-    private static void warnAboutDivergence(Map<String, Entry> entries) {
-        entries.values()
-            .stream()
-            .map((entry) -> entry.hub().configSummary())
-            .distinct()
-            .filter((hub) -> "divergence".equals(hub.strategies().get("partition-tolerance")))
-            .forEach((hub) -> log
-                .warn("Hub '{}' has @HubScheduled methods and uses the divergence strategy, so both sides of a"
-                        + " network partition would run them. To prevent that, set processhub.partition-tolerance.strategy to"
-                        + " database or majority-quorum.", hub.hubId()));
     }
 
     /**

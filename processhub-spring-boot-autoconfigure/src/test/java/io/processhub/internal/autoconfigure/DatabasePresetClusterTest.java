@@ -1,5 +1,6 @@
 package io.processhub.internal.autoconfigure;
 
+import java.util.concurrent.CompletableFuture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -119,16 +120,17 @@ class DatabasePresetClusterTest {
 
     @Tag("long")
     @Test
-    void twoClustersWithoutThePresetReportEachOther(@TempDir Path directory, CapturedOutput output) {
+    void aSecondClusterIsReportedUntilItsStartupFails(@TempDir Path directory, CapturedOutput output) {
         try (TestApplications old = TestApplications.withPreset("jdbc:h2:file:" + directory.resolve("shared"),
                 "processhub.preset=none", "processhub.cluster.join.mode=single", "processhub.durability.store=jdbc",
                 "processhub.durability.initialize-schema=always")) {
             HubParts first = old.context(old.startHub(Worker.class)).getBean(HubParts.class);
-            ProcessHubTemplate second = old.startHub(Worker.class);
+            CompletableFuture<?> second = CompletableFuture.runAsync(() -> old.startHub(Worker.class),
+                    Thread::startVirtualThread);
             await().until(() -> first.clusterProblems().get().containsKey("otherCluster"));
             assertThat(output).contains("Another cluster uses the tables", "processhub.preset=database");
             assertThat(old.jdbc().queryForList("select 1 from PROCESSHUB_MEMBER")).isEmpty();
-            old.context(second).close();
+            assertThatThrownBy(second::join).hasStackTraceContaining("cannot join the running members");
             await().until(() -> first.clusterProblems().get().isEmpty());
         }
     }

@@ -27,7 +27,6 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
@@ -62,7 +61,7 @@ class DurabilityReportClusterTest {
     }
 
     @Test
-    void durabilityIsOffByDefaultEvenWithDataSource() {
+    void durabilityIsOffByDefaultWithAnEmbeddedDatabase() {
         this.none.withBean(DataSource.class, H2Databases::inMemory)
             .run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(RegistryStore.class));
     }
@@ -171,15 +170,10 @@ class DurabilityReportClusterTest {
     }
 
     @Test
-    void unreachableDatabaseIsLoggedAndDoesNotFailStartup(CapturedOutput output) {
-        this.jdbc
-            .withBean(DataSource.class,
-                    () -> new DriverManagerDataSource("jdbc:h2:tcp://127.0.0.1:1/" + UUID.randomUUID()))
+    void unreachableDatabaseFailsStartup() {
+        this.jdbc.withBean(DataSource.class, () -> new DriverManagerDataSource("jdbc:h2:mem:absent;IFEXISTS=TRUE"))
             .withPropertyValues(PREFIX + "initialize-schema=never")
-            .run((context) -> assertThat(context).hasNotFailed());
-        assertThat(output)
-            .contains("The database for processhub.durability is unreachable. Starts and stops are rejected"
-                    + " until it responds");
+            .run((context) -> assertThat(report(context).getDescription()).contains("cannot connect"));
     }
 
     @ParameterizedTest

@@ -55,7 +55,8 @@ class JoiningClusterTest {
     void autoSelectsFirstAvailableJoinMode(@Nullable String members, @Nullable String kubernetes, @Nullable String mode,
             boolean listed, String expected) {
         this.beans.put("directory", new Directory(listed));
-        List<String> settings = new ArrayList<>(List.of("bind-address=127.*.*.*"));
+        List<String> settings = new ArrayList<>(
+                List.of(expected.equals("kubernetes") ? "bind-address=10.*.*.*" : "bind-address=127.*.*.*"));
         if (members != null) {
             settings.add(MEMBERS);
         }
@@ -166,7 +167,8 @@ class JoiningClusterTest {
     }
 
     private Config config(String... settings) {
-        return joining(settings).config(List.of());
+        return joining(settings).config(List.of(), (_) -> {
+        });
     }
 
     private JoinConfigurer joining(String... settings) {

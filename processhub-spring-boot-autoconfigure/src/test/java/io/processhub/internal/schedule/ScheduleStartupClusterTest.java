@@ -78,14 +78,6 @@ class ScheduleStartupClusterTest {
     }
 
     @ParameterizedTest
-    @CsvSource({ "divergence, true", "majority-quorum, false" })
-    void divergenceIsWarnedAbout(String strategy, boolean warns, CapturedOutput output) {
-        start(Configurable.class, "processhub.partition-tolerance.strategy=" + strategy).close();
-        assertThat(output.getAll().contains("set processhub.partition-tolerance.strategy to database"))
-            .isEqualTo(warns);
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = { "spring.aop.proxy-target-class=true", "spring.main.lazy-initialization=true",
             "processhub.hubs.billing.hub-id=billing;processhub.hubs.feeds.hub-id=feeds;hub=billing" })
     void methodRunsInItsTransactionAndOrdinarySchedulesAreUntouched(String properties) {

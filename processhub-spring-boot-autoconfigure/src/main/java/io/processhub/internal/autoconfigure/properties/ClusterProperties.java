@@ -40,7 +40,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param heartbeatTimeout Time without a heartbeat after which a member is considered
  * lost, in whole seconds. Values below 4s also remove members that have only paused.
  * Follows from silence-timeout by default, or is 5s if that is not set and no hub needs a
- * quorum.
+ * quorum. Without a partition tolerance strategy, only closed connections remove a
+ * member.
  * @param silenceTimeout Time for which a member may be paused or unreachable without
  * losing its children, from 2s to 1m. Defaults to 10s. The defaults of heartbeat-timeout,
  * processhub.save-timeout, processhub.durability.time-limit and the preset's lone-outage
@@ -95,7 +96,7 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
      * any characters. If empty, every certificate from a trusted CA is accepted.
      * @param generateKeys Whether to use mutual TLS 1.3 with keys that the members
      * generate, and to trust the certificates that they publish in the database. An SSL
-     * bundle takes precedence.
+     * bundle takes precedence. Without one, setting this to false turns TLS off.
      * @param keyRotation Time after which a member replaces its generated key.
      */
     public record Ssl(@Nullable String bundle, @DefaultValue List<String> allowedNames,
@@ -103,6 +104,10 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
 
         public Ssl {
             allowedNames = allowedNames.stream().map(String::strip).toList();
+        }
+
+        public boolean generatesKeys() {
+            return this.generateKeys && this.bundle == null;
         }
 
         /**

@@ -8,6 +8,7 @@ import java.util.Objects;
 
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.partition.DynamicQuorum;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,10 @@ public record SilenceTimeouts(@Nullable Duration configured, @Nullable Duration 
      * @param actual the heartbeat timeout of the Hazelcast member
      */
     public Duration removalTimeout(Duration actual) {
+        if (actual.equals(HazelcastHeartbeat.NEVER)) {
+            // The hub still repeats its requests to a silent member.
+            return HazelcastSettings.DEFAULT.heartbeatTimeout();
+        }
         boolean derived = this.configured != null
                 || this.heartbeatTimeout == null && actual.equals(derivedRemoval().plus(ARBITER_LEAD));
         return derived ? Collections.min(List.of(actual, derivedRemoval())) : actual;

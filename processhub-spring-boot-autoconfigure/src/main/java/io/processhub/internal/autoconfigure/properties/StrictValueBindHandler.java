@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.processhub.internal.logging.EscapingLogger;
@@ -17,15 +19,25 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.unit.DataSize;
 
 /**
  * Rejects hub properties, from any source, that would be bound to something other than
  * the intended value: durations without a unit, quoted or wrongly decoded strings, and
- * YAML's implicit conversion of values such as {@code NO}. Also trims strings.
+ * YAML's implicit conversion of values such as {@code NO}. It also rejects unresolved
+ * placeholders and empty variables that hide a value, and trims strings.
  */
 public final class StrictValueBindHandler extends AbstractBindHandler {
+
+    /** The name of the property source with the defaults that the hub derives. */
+    public static final String DEFAULTS = "processhub.preset";
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*}");
 
     private static final Logger log = EscapingLogger.of(StrictValueBindHandler.class);
 
@@ -37,7 +49,7 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
 
     private static final String HIDDEN = "******";
 
-    private static final String INVALID_SECRET_MESSAGE = "The secret would be misread because of its quotes, its encoding or its YAML type."
+    private static final String INVALID_SECRET_MESSAGE = "The secret would be misread because of its quotes, its encoding, its YAML type, or a variable that is missing or empty."
             + " Use only ASCII characters, and put the secret in quotes only in a YAML file.";
 
     private final boolean bindsChildArgs;
@@ -69,6 +81,38 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
         return super.onSuccess(name, target, context, read);
     }
 
+    /**
+     * Reject an empty variable, which Spring Boot binds as if nothing were configured.
+     */
+    @Override
+    public void onFinish(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+            @Nullable Object result) throws Exception {
+        ConfigurationProperty property = context.getConfigurationProperty();
+        if (property != null && HubScopedPropertySource.FLAT.isAncestorOf(name) && isOf(property, name)
+                && property.getValue() instanceof CharSequence && typed(name, context).isEmpty()) {
+            check(property, () -> requireNothingHidden(property, name, context));
+        }
+        super.onFinish(name, target, context, result);
+    }
+
+    private static ConfigurationProperty requireNothingHidden(ConfigurationProperty empty,
+            ConfigurationPropertyName name, BindContext context) {
+        boolean variable = !empty.getValue().toString().isBlank() || empty.getSource() != null
+                && empty.getSource().getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
+        for (ConfigurationPropertySource source : context.getSources()) {
+            ConfigurationProperty other = source.getConfigurationProperty(name);
+            boolean configured = (other != null)
+                    ? !other.getValue().equals(empty.getValue()) && !other.getValue().toString().isBlank()
+                    : source.containsDescendantOf(name) == ConfigurationPropertyState.PRESENT;
+            if (configured && (variable || source.getUnderlyingSource() instanceof PropertySource<?> named
+                    && named.getName().equals(DEFAULTS))) {
+                throw new IllegalArgumentException(
+                        "The value is empty, and hides the one that would otherwise apply. Remove the empty variable or property, or give it a value.");
+            }
+        }
+        return empty;
+    }
+
     /** Check whether quotes or a trailing comment caused the conversion to fail. */
     @Override
     public @Nullable Object onFailure(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
@@ -93,7 +137,7 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
 
     private Object read(ConfigurationProperty property, ConfigurationPropertyName name, Bindable<?> target,
             BindContext context, Object result) {
-        return check(property, () -> switch (result) {
+        return check(property, () -> switch (requireResolved(property, result)) {
             case String text -> text(property, name, text);
             case Integer number -> {
                 YamlScalar.requireDecimal(property);
@@ -124,6 +168,18 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
             }
             default -> result;
         });
+    }
+
+    /** Spring Boot binds a placeholder that it cannot resolve as ordinary text. */
+    private static Object requireResolved(ConfigurationProperty property, Object result) {
+        Matcher placeholder = PLACEHOLDER
+            .matcher((result instanceof String || result instanceof Collection) ? result.toString() : "");
+        String raw = property.getValue().toString();
+        if (placeholder.find() && raw.contains("${") && !raw.contains("\\${")) {
+            throw new IllegalArgumentException("The placeholder " + placeholder.group()
+                    + " has no value. Define it, or precede it with a backslash if it is meant as text.");
+        }
+        return result;
     }
 
     /** Run a check and attribute its failure to the property, masking a secret. */

@@ -57,6 +57,10 @@ final class UnitlessNumberValidator {
     }
 
     private static boolean canBeMillis(long number, @Nullable Duration usual) {
+        if (usual != null && (usual.isZero() || usual.toHours() >= 1)) {
+            // Nothing shows the intended magnitude, or it is far from milliseconds.
+            return false;
+        }
         if (usual != null && usual.toSeconds() <= 1) {
             return number >= usual.toMillis() / 10;
         }

@@ -21,6 +21,9 @@ public record HazelcastHeartbeat(Duration interval, Duration timeout) {
     /** The name of Hazelcast's timeout property. */
     public static final String TIMEOUT = ClusterProperty.MAX_NO_HEARTBEAT_SECONDS.getName();
 
+    /** The timeout with which only closed connections remove a member. */
+    public static final Duration NEVER = Duration.ofDays(365);
+
     /** Read the settings from a configuration and from the system properties. */
     public static HazelcastHeartbeat of(Config config) {
         HazelcastProperties properties = new HazelcastProperties(config);

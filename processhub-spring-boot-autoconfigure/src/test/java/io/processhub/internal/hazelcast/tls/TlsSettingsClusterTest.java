@@ -18,11 +18,8 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,20 +64,6 @@ class TlsSettingsClusterTest {
         for (Class<?> beans : List.of(OwnConfig.class, OwnInstance.class)) {
             assertFails(List.of(TlsMembers.Application.class, beans), properties)
                 .hasStackTraceContaining("can protect only the Hazelcast member that it configures itself");
-        }
-    }
-
-    /** The member only advertises this address, which is reserved for documentation. */
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void memberBeyondLoopbackWarnsUnlessItUsesTls(CapturedOutput output) throws IOException {
-        String single = "processhub.cluster.join.mode=single";
-        try (TlsMembers members = new TlsMembers()) {
-            members.start(single);
-            members.start(this.ca.issue("a").writeTo(this.files, single, "test.relay=192.0.2.1:5701"));
-            assertThat(output).doesNotContain("without TLS");
-            members.start(single, "test.relay=192.0.2.1:5701");
-            assertThat(output).containsOnlyOnce("listens on 192.0.2.1:5701 without TLS");
         }
     }
 

@@ -43,6 +43,16 @@ public final class ServerSessions {
     private ServerSessions() {
     }
 
+    /** Return a database's URL, or an empty string if it cannot be reached. */
+    public static String findUrl(DataSource database) {
+        try (Connection connection = database.getConnection()) {
+            return String.valueOf(connection.getMetaData().getURL());
+        }
+        catch (SQLException | RuntimeException ex) {
+            return "";
+        }
+    }
+
     /**
      * Wait while the server is executing a statement of a connection. Returns at once if
      * that cannot be determined.

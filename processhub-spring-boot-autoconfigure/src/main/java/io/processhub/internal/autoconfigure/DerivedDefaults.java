@@ -1,0 +1,138 @@
+package io.processhub.internal.autoconfigure;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.processhub.internal.autoconfigure.properties.ClusterProperties;
+import io.processhub.internal.autoconfigure.properties.HubNames;
+import io.processhub.internal.autoconfigure.properties.StrictValueBindHandler;
+import io.processhub.internal.hazelcast.TrainingRun;
+import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Adds the defaults that depend on the application as the last property source: those of
+ * the database preset, of a hub on one machine, and of tests.
+ */
+public final class DerivedDefaults {
+
+    /** The property with which the test support marks an application. */
+    public static final String TEST = "io.processhub.test";
+
+    static final String STORE = "durability.store";
+
+    static final String STRATEGY = "partition-tolerance.strategy";
+
+    static final String BIND_ADDRESS = "cluster.bind-address";
+
+    static final String GENERATE_KEYS = "cluster.ssl.generate-keys";
+
+    private static final String PREFIX = "processhub.";
+
+    private DerivedDefaults() {
+    }
+
+    /** Add the preset, early enough for the application's conditions to see it. */
+    static void applyPreset(ConfigurableEnvironment environment) {
+        environment.getPropertySources().remove(StrictValueBindHandler.DEFAULTS);
+        install(environment, preset(environment));
+    }
+
+    /** Replace the defaults, once all of the application's property sources are known. */
+    static void applyAll(ConfigurableEnvironment environment) {
+        environment.getPropertySources().remove(StrictValueBindHandler.DEFAULTS);
+        Map<String, Object> defaults = preset(environment);
+        if (isTest(environment) || TrainingRun.isActive()) {
+            // Neither keeps data or meets other machines, so neither has to choose.
+            Map.of(STORE, "none", STRATEGY, "divergence", BIND_ADDRESS, "127.0.0.1", GENERATE_KEYS, "false")
+                .forEach(defaults::putIfAbsent);
+        }
+        if (!defaults.containsKey(STRATEGY) && !isSet(environment, "cluster.silence-timeout")
+                && hubPrefixes(environment).stream()
+                    .allMatch((hub) -> valueFor(environment, hub, STRATEGY).isEmpty())) {
+            // Without a strategy, members start only on loopback, which cannot be
+            // partitioned. A silent member is paused there, and still has its children.
+            defaults.put("cluster.heartbeat-timeout", HazelcastHeartbeat.NEVER.toDays() + "d");
+        }
+        install(environment, defaults);
+    }
+
+    private static Map<String, Object> preset(Environment environment) {
+        String preset = value(environment, PREFIX + "preset");
+        if (preset.isEmpty() ? !impliesPreset(environment) : !preset.equalsIgnoreCase("database")) {
+            return new HashMap<>();
+        }
+        Map<String, Object> defaults = new HashMap<>(Map.of("preset", "database", STORE, "jdbc", STRATEGY, "database",
+                "durability.cluster-settle", "0s", BIND_ADDRESS, JoinConfigurer.AUTO, GENERATE_KEYS, "true"));
+        Binder binder = Binder.get(environment);
+        ClusterProperties.Join join = binder.bindOrCreate("processhub.cluster.join", ClusterProperties.Join.class);
+        if (join.members().isEmpty() && join.kubernetes().isEmpty() && join.serviceId() == null) {
+            defaults.put("cluster.join.mode", "database");
+        }
+        if (HubNames.of(environment).isEmpty()) {
+            // Call-only members belong to the hub, whatever their application's name.
+            defaults.put("cluster.name", "hub-" + binder.bind("processhub.hub-id", String.class).orElse("default"));
+        }
+        return defaults;
+    }
+
+    private static boolean impliesPreset(Environment environment) {
+        String url = value(environment, "spring.datasource.url");
+        return !url.isEmpty() && !isEmbedded(url) && ClassUtils.isPresent(HubRegistrar.JDBC, null)
+                && hubPrefixes(environment).stream().anyMatch((hub) -> valueFor(environment, hub, STORE).isEmpty());
+    }
+
+    private static void install(ConfigurableEnvironment environment, Map<String, Object> defaults) {
+        Map<String, Object> unset = new HashMap<>();
+        // Spring Boot later moves the application's default properties behind this
+        // source.
+        defaults.keySet()
+            .stream()
+            .filter((name) -> !isSet(environment, name))
+            .forEach((name) -> unset.put(PREFIX + name, defaults.get(name)));
+        environment.getPropertySources().addLast(new MapPropertySource(StrictValueBindHandler.DEFAULTS, unset));
+    }
+
+    static boolean isTest(Environment environment) {
+        return environment.getProperty(TEST, Boolean.class, false);
+    }
+
+    /** Return whether a JDBC URL belongs to one of Spring Boot's embedded databases. */
+    static boolean isEmbedded(String url) {
+        return Stream.of("jdbc:h2:mem:", "jdbc:hsqldb:mem:", "jdbc:derby:memory:").anyMatch(url::startsWith);
+    }
+
+    /** Return the prefix of each hub's own properties. */
+    static List<String> hubPrefixes(Environment environment) {
+        List<String> names = HubNames.of(environment);
+        return names.isEmpty() ? List.of(PREFIX) : names.stream().map(DerivedDefaults::prefixOf).toList();
+    }
+
+    static String prefixOf(@Nullable String hub) {
+        return (hub != null) ? PREFIX + "hubs." + hub + "." : PREFIX;
+    }
+
+    /** Return whether a property directly below {@code processhub} has a value. */
+    static boolean isSet(Environment environment, String name) {
+        return !value(environment, PREFIX + name).isEmpty();
+    }
+
+    /** Return a hub's own or inherited value, or an empty string. */
+    static String valueFor(Environment environment, String hubPrefix, String name) {
+        String own = value(environment, hubPrefix + name);
+        return own.isEmpty() ? value(environment, PREFIX + name) : own;
+    }
+
+    static String value(Environment environment, String name) {
+        return Binder.get(environment).bind(name, String.class).orElse("").strip();
+    }
+
+}
