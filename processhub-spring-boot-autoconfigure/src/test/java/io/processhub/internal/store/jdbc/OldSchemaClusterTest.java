@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,7 +19,6 @@ import javax.sql.DataSource;
 
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.runtime.HubStartException;
-import io.processhub.runtime.NotStoredException;
 import io.processhub.support.H2Databases;
 import io.processhub.support.Schemas;
 import io.processhub.support.TestCluster;
@@ -27,15 +26,12 @@ import io.processhub.support.TestDatabase;
 import io.processhub.test.TestClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import stored.Stored;
 import stored.Stored.WalletApi;
 
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.ColumnMapRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowMapperResultSetExtractor;
@@ -43,14 +39,12 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.InstanceOfAssertFactories.THROWABLE;
 import static org.awaitility.Awaitility.await;
 
 /** Starts a member on the tables of an earlier version, before the script has run. */
 @Tag("database")
 @Tag("upgrades")
-@ExtendWith(OutputCaptureExtension.class)
 class OldSchemaClusterTest {
 
     private static final String STORE = "processhub.durability.store=jdbc";
@@ -124,34 +118,20 @@ class OldSchemaClusterTest {
 
     @Test
     @Tag("extended")
-    void memberThatStartsDuringAnOutageReportsTheScriptAndThenUsesTheTables(CapturedOutput output) {
+    void memberThatStartsDuringAnOutageWaitsAndThenNamesTheScript() {
         DataSource database = h2();
         Schemas.restore("932fd9df", database);
-        AtomicBoolean down = new AtomicBoolean(true);
+        AtomicInteger attempts = new AtomicInteger();
         DataSource interrupted = new DelegatingDataSource(database) {
             @Override
             public Connection getConnection() throws SQLException {
-                if (down.get()) {
+                if (attempts.incrementAndGet() <= 2) {
                     throw new SQLException("Connection refused", "08001");
                 }
                 return super.getConnection();
             }
         };
-        String entities = "select child_key, epoch, version from PROCESSHUB_ENTITY order by child_key";
-        Object stored = new JdbcTemplate(database).queryForList(entities);
-        runner(interrupted, STORE).run((context) -> {
-            ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
-            down.set(false);
-            await().until(() -> output.getAll().contains(Schemas.script(database)));
-            assertThatExceptionOfType(NotStoredException.class)
-                .isThrownBy(() -> hub.send(WalletApi.class, "plain", (wallet) -> wallet.add(1)))
-                .withMessageContaining(Schemas.script(database));
-            assertThat(new JdbcTemplate(database).queryForList(entities)).isEqualTo(stored);
-
-            new DurableTables(DurableTables.PREFIX).create(database);
-            hub.send(WalletApi.class, "plain", (wallet) -> wallet.add(3));
-            await().ignoreExceptions().until(() -> hub.entity(WalletApi.class, "plain").add(0) == 10);
-        });
+        assertRejected(interrupted, database, STORE);
     }
 
     private static void assertRejected(DataSource user, DataSource owner, String... properties) {
