@@ -124,6 +124,9 @@ public interface ChildContext<A extends @Nullable Object> {
      * hub waits up to {@code processhub.migration.hot-swap.handover-data-wait} for the
      * last checkpoint to be stored, and logs a warning if it has not been stored by then.
      * <p>
+     * In a writing Spring transaction, the checkpoint is saved after the commit, and a
+     * rollback discards it.
+     * <p>
      * A checkpoint that is saved after the child has become inactive takes effect only if
      * the child resumes on this member. It never overwrites the state of a later claim.
      * <p>

@@ -52,11 +52,10 @@ import org.springframework.stereotype.Component;
  * move. The {@code scheduler} attribute is ignored, and Actuator does not list the task.
  * <p>
  * Startup fails if {@code @Cacheable} or {@code @CachePut} has neither a key nor a key
- * generator. The hub warns about {@code @Async}. {@code @Async} is ignored for messages,
- * and when the hub invokes a child with a {@link State}. A cache key can include the
- * child's ID as {@code #root.target.id} if the class has a {@code getId()} method. If a
- * bean method returns an interface, the hub finds the annotations only when it builds the
- * first child. This support for Spring features does not apply to child types in a parent
+ * generator, or if a method is {@code @Async}. A cache key can include the child's ID as
+ * {@code #root.target.id} if the class has a {@code getId()} method. If a bean method
+ * returns an interface, the hub finds the annotations only when it builds the first
+ * child. This support for Spring features does not apply to child types in a parent
  * context.
  * <p>
  * Spring applies advice such as {@code @Transactional} through a subclass. A record or

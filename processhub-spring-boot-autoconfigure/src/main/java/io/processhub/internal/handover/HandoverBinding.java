@@ -1,6 +1,7 @@
 package io.processhub.internal.handover;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildStateException;
 import io.processhub.Handover;
@@ -14,6 +15,7 @@ import io.processhub.internal.state.StateOffers;
 import io.processhub.internal.state.StateOwner;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.time.Time;
+import io.processhub.internal.transaction.AfterCommit;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -68,10 +70,18 @@ public final class HandoverBinding extends AlarmBinding {
 
     /**
      * Save a checkpoint asynchronously, unless it would overwrite a state that was handed
-     * over.
+     * over. In a writing transaction, it waits for the commit, so that a child never
+     * resumes after work that was rolled back.
      */
     public void checkpoint(Object value) {
         byte[] bytes = encode(value, false);
+        var _ = AfterCommit.runIfWriting(() -> "save a checkpoint of " + key(), () -> {
+            writeCheckpoint(bytes);
+            return CompletableFuture.allOf();
+        });
+    }
+
+    private void writeCheckpoint(byte[] bytes) {
         // A checkpoint is not written without a lease, but the child can use it if it
         // restarts on this member.
         if (this.owner.holdsClaim() || !state().isSuperseded()) {

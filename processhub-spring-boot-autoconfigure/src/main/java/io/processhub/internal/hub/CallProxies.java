@@ -30,6 +30,7 @@ import io.processhub.internal.query.TypedEntities;
 import io.processhub.internal.runtime.EventLoops;
 import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.runtime.Suggestion;
+import io.processhub.internal.transaction.AfterCommit;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
@@ -123,7 +124,7 @@ record CallProxies(LocalHub hub, ChildTypes types, boolean acceptsKeys) implemen
             return CompletableFuture.allOf();
         }
         return AfterCommit
-            .delete(() -> "delete " + key,
+            .runIfWriting(() -> "delete " + key,
                     () -> call(key, DELETE, new Object[0],
                             Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT), null)
                         .thenAccept((_) -> {

@@ -62,6 +62,7 @@ import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.internal.state.MemoryBudget;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.HubStores;
+import io.processhub.internal.transaction.AfterCommit;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.QuorumGuard;
 import io.processhub.runtime.StoredState;
@@ -280,7 +281,8 @@ public final class LocalHub implements Hub {
     public CompletableFuture<StopResult> stop(List<ChildKey> keys) {
         EntityRequests requests = this.run.hosting().entityRequests();
         requests.locator().gate().requireChanges();
-        return AfterCommit.delete(() -> "stop " + keys, () -> guard(requests.stop(keys), keys::contains, "stop()"));
+        return AfterCommit.runIfWriting(() -> "stop " + keys,
+                () -> guard(requests.stop(keys), keys::contains, "stop()"));
     }
 
     @Override
@@ -504,7 +506,7 @@ public final class LocalHub implements Hub {
     CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
         Erasures erasures = this.run.erasures();
         erasures.requireNotSelected(selector);
-        return AfterCommit.delete(() -> "erase " + selector, () -> guard(erasures.erase(selector),
+        return AfterCommit.runIfWriting(() -> "erase " + selector, () -> guard(erasures.erase(selector),
                 (key) -> new ErasureScope(selector).hasEntity(key.value()), "erase()"));
     }
 

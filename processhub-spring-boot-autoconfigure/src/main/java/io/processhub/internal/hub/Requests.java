@@ -36,6 +36,7 @@ import io.processhub.internal.protocol.ReservedMetadata;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.store.HubStores;
+import io.processhub.internal.transaction.AfterCommit;
 import io.processhub.internal.type.ChildTypes;
 import org.slf4j.Logger;
 

@@ -19,7 +19,6 @@ import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 
 /**
  * The invocations of one call's method behind Spring's advice, which may repeat, skip or
@@ -63,18 +62,6 @@ public final class Attempts {
         Object target = AopProxyUtils.getSingletonTarget(bean);
         if (!(bean instanceof Advised proxy) || proxy.isFrozen()) {
             return;
-        }
-        for (Advisor advisor : proxy.getAdvisors()) {
-            if (advisor instanceof AsyncAnnotationAdvisor async
-                    && async.getAdvice() instanceof MethodInterceptor detach) {
-                // A call already has a thread of its own, and must not commit before its
-                // work is done.
-                proxy.replaceAdvisor(async,
-                        new DefaultPointcutAdvisor(async.getPointcut(), (MethodInterceptor) (call) -> {
-                            UnitOfWork unit = enteringUnit();
-                            return (unit != null && unit.isFenced()) ? call.proceed() : detach.invoke(call);
-                        }));
-            }
         }
         proxy.addAdvisor(0, FIRST);
         if (target instanceof Advised inner && !inner.isFrozen()) {

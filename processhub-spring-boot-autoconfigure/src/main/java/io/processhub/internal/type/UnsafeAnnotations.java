@@ -5,9 +5,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.stream.Stream;
 
-import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
-import org.slf4j.Logger;
 
 import org.springframework.cache.annotation.CacheConfig;
 import org.springframework.cache.annotation.CachePut;
@@ -18,10 +16,8 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
 
-/** Rejects or reports Spring annotations that break the isolation of children. */
+/** Rejects Spring annotations that break the isolation of children. */
 final class UnsafeAnnotations {
-
-    private static final Logger log = EscapingLogger.of(UnsafeAnnotations.class);
 
     private UnsafeAnnotations() {
     }
@@ -43,10 +39,9 @@ final class UnsafeAnnotations {
                             "Add a key that includes the child's ID, as in key = \"#root.target.id\", or move the method to a singleton bean that takes the ID.");
                 });
             if (own.isPresent(Async.class) || inherited.isPresent(Async.class)) {
-                log.warn(
-                        "@Async on {}: the method runs concurrently with the child's calls and may continue after the child has stopped or moved."
-                                + " Remove @Async, because calls and events are already asynchronous, or move the method to a singleton bean.",
-                        name);
+                throw new HubStartException("@Async on " + name
+                        + " would let the method run beside the child's calls, and continue after the child has moved to another member.",
+                        "Remove @Async, because the child's calls and events already run on its own thread, or move the method to a singleton bean.");
             }
         }
     }

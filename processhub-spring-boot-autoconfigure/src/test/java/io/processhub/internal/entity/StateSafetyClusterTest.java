@@ -234,6 +234,15 @@ class StateSafetyClusterTest {
     }
 
     @Test
+    void checkpointDoesNotSurviveARollback() {
+        Tills.Till till = create("ordinary");
+        till.checkpointInTransaction(5, true);
+        till.checkpointInTransaction(9, false);
+        this.cluster.hub().restart(this.id);
+        assertThat(await().ignoreExceptions().until(till::cents, (cents) -> cents != 0)).isEqualTo(5);
+    }
+
+    @Test
     void saveWithinATransactionFails() {
         Tills.Till till = create("durable");
         till.add(1);

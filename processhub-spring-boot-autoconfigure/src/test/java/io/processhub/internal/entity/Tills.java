@@ -86,6 +86,8 @@ class Tills {
 
         void addInTransaction(long cents);
 
+        void checkpointInTransaction(long cents, boolean commit);
+
         void wakeAt(Instant time);
 
         boolean hasAlarm();
@@ -134,6 +136,17 @@ class Tills {
                 .executeWithoutResult((_) -> add(cents));
         }
 
+        public void checkpointInTransaction(long cents, boolean commit) {
+            new TransactionTemplate(new JdbcTransactionManager(H2Databases.inMemory()))
+                .executeWithoutResult((status) -> {
+                    this.child.checkpoint(new Cash(cents));
+                    if (!commit) {
+                        status.setRollbackOnly();
+                    }
+                });
+        }
+
+        @Override
         public void wakeAt(Instant time) {
             this.child.setAlarm(time);
             mail();

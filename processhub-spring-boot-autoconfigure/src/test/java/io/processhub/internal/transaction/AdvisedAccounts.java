@@ -24,13 +24,10 @@ import org.springframework.context.annotation.Role;
 import org.springframework.context.event.EventListener;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
-import org.springframework.scheduling.annotation.Async;
-import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Adds an entity type for each kind of Spring advice to {@link Accounts}. */
 @Configuration(proxyBeanMethods = false)
-@EnableAsync(proxyTargetClass = true)
 @EnableResilientMethods(proxyTargetClass = true)
 public class AdvisedAccounts {
 
@@ -186,36 +183,6 @@ public class AdvisedAccounts {
 
         RetriedTransaction(State<Entries> state, ChildContext<Void> child, Accounts.Env env) {
             super(state, child, env);
-        }
-
-    }
-
-    @HubProcess(value = "async", idleTimeout = "1000h")
-    @Async
-    static class Detached extends Subject {
-
-        Detached(State<Entries> state, ChildContext<Void> child, Accounts.Env env) {
-            super(state, child, env);
-        }
-
-        @Override
-        public void execute(String script) throws Refused {
-            super.execute(script);
-        }
-
-        @Override
-        public CompletableFuture<Long> later(String before, String after) throws Refused {
-            return super.later(before, after);
-        }
-
-        @Override
-        public void onAlarm() throws Refused {
-            super.onAlarm();
-        }
-
-        @Override
-        public void on(Signal signal) throws Refused {
-            super.on(signal);
         }
 
     }

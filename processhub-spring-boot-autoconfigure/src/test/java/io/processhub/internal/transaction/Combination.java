@@ -23,7 +23,7 @@ record Combination(Entry entry, Advice advice, Inner inner, Result result, Point
 
     enum Advice {
 
-        NONE, TRANSACTIONAL, RETRY, RETRY_TRANSACTIONAL, ASYNC
+        NONE, TRANSACTIONAL, RETRY, RETRY_TRANSACTIONAL
 
     }
 
@@ -74,8 +74,7 @@ record Combination(Entry entry, Advice advice, Inner inner, Result result, Point
             case IN_RESULT, END_OF_RESULT -> this.result != Result.VOID;
         };
         return reached && (this.result == Result.VOID || hasCaller())
-                && !(this.advice == Advice.ASYNC && this.result == Result.MONO)
-                // Whether Spring retries a future depends on its version.
+        // Whether Spring retries a future depends on its version.
                 && !(isRetried() && this.result == Result.FUTURE)
                 && (this.entry != Entry.RUN || this.advice == Advice.NONE || this.advice == Advice.TRANSACTIONAL);
     }

@@ -21,13 +21,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
@@ -150,11 +147,9 @@ class SpringAnnotationsClusterTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void unsafeAnnotationsAreReportedAndOtherProxiesWork(CapturedOutput output) {
+    void proxiesWork() {
         ProcessHubTemplate hub = this.members.startHub(Application.class);
-        String type = Advised.class.getName();
-        assertThat(output).contains("@Async on " + type + ".later:", "Remove @Async");
+
         hub.start(ChildSpec.of("a", Advised.class)).join().orThrow();
         assertThat(hub.ask("a", "go", String.class).join()).isEqualTo("attempt 2, transaction true");
         await().until(() -> seen("advised").contains("transaction true"));
@@ -165,6 +160,33 @@ class SpringAnnotationsClusterTest {
     void cacheWithoutAKeyFailsTheStartup(Class<?> type) {
         assertThatThrownBy(() -> this.members.start(List.of(TestApplications.Plain.class, type)))
             .hasStackTraceContaining(type.getName() + ".get has no key");
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = { AsyncMethod.class, AsyncClass.class })
+    void asyncFailsTheStartup(Class<?> type) {
+        assertThatThrownBy(() -> this.members.start(List.of(TestApplications.Plain.class, type)))
+            .hasStackTraceContaining("@Async on " + type.getName() + ".run");
+    }
+
+    @HubEntity("async")
+    static class AsyncMethod implements Runnable {
+
+        @Override
+        @Async
+        public void run() {
+        }
+
+    }
+
+    @HubProcess("async")
+    @Async
+    static class AsyncClass implements Runnable {
+
+        @Override
+        public void run() {
+        }
+
     }
 
     @HubEntity("cached")
@@ -371,10 +393,6 @@ class SpringAnnotationsClusterTest {
 
         @CacheEvict("values")
         public void evict() {
-        }
-
-        @Async
-        public void later() {
         }
 
     }

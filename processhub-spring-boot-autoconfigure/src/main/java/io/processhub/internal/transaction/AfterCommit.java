@@ -1,4 +1,4 @@
-package io.processhub.internal.hub;
+package io.processhub.internal.transaction;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -23,7 +22,7 @@ import org.springframework.util.ClassUtils;
  * Defers work until the current transaction commits, and skips the work on rollback. Runs
  * the work immediately if Spring's transaction support is not on the classpath.
  */
-final class AfterCommit {
+public final class AfterCommit {
 
     private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
@@ -38,17 +37,17 @@ final class AfterCommit {
      * Run the work after the commit, or immediately if this thread has no transaction.
      * @return the result of the work, which is cancelled on rollback
      */
-    static <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> work) {
+    public static <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> work) {
         return HAS_TRANSACTIONS ? Transaction.answer(work) : work.get();
     }
 
     /**
-     * Run a deletion after the commit, or immediately unless this thread is in a writing
-     * transaction. A deferred deletion logs its failure, because the caller may ignore
-     * the future.
+     * Run the work after the commit, or immediately unless this thread is in a writing
+     * transaction. Deferred work logs its failure, because the caller may ignore the
+     * future.
      * @param action completes the phrase "Failed to"
      */
-    static <T> CompletableFuture<T> delete(Supplier<String> action, Supplier<CompletableFuture<T>> work) {
+    public static <T> CompletableFuture<T> runIfWriting(Supplier<String> action, Supplier<CompletableFuture<T>> work) {
         if (!UnitOfWork.isInSpringTransaction() || Transaction.isReadOnly()) {
             return work.get();
         }
