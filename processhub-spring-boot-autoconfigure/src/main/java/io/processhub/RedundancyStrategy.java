@@ -41,10 +41,10 @@ public interface RedundancyStrategy {
     /**
      * Return whether a {@link RoleAware} child is notified when it gets the given role.
      * @param role the new role
-     * @return {@code true} to notify the child; {@code false} by default
+     * @return {@code true} (the default) to notify the child
      */
     default boolean signals(Role role) {
-        return false;
+        return true;
     }
 
 }

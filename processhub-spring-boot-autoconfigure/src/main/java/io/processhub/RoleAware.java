@@ -3,8 +3,8 @@ package io.processhub;
 /**
  * Implemented by a {@link ChildProcess} that is notified of its role. The property {@code
  * processhub.redundancy.replication.signal}, or {@link RedundancyStrategy#signals} of a
- * custom strategy, selects the roles for which it is notified. By default, there are no
- * notifications, and a child reads {@link ChildContext#role()} instead.
+ * custom strategy, selects the roles for which it is notified. By default, it is notified
+ * of both.
  */
 public interface RoleAware {
 

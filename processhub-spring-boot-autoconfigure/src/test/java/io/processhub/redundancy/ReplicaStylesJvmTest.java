@@ -77,8 +77,7 @@ class ReplicaStylesJvmTest {
         try (JvmCluster cluster = new JvmCluster("replica-styles", Items.class, 4, List.of(),
                 List.of("processhub.preset=database", "processhub.cluster.bind-address=127.0.0.1",
                         TestCluster.LONG_LEASE, "spring.application.name=styles",
-                        "processhub.redundancy.replication.signal=all", "test.database=" + this.database.url(),
-                        "test.upstream=" + this.upstream.port()))) {
+                        "test.database=" + this.database.url(), "test.upstream=" + this.upstream.port()))) {
             cluster.start(2);
             execute(cluster, "start");
             execute(cluster, "swap");

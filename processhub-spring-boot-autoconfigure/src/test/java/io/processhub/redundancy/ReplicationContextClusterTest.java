@@ -24,7 +24,7 @@ class ReplicationContextClusterTest {
     @Test
     void twoReplicasAreActiveUnlessSetOtherwise() {
         this.runner.run((context) -> assertThat(redundancy(context))
-            .isEqualTo(new Replication(new Factor(2), Model.ACTIVE_ACTIVE, Signal.NONE)));
+            .isEqualTo(new Replication(new Factor(2), Model.ACTIVE_ACTIVE, Signal.ALL)));
     }
 
     @Test
@@ -32,9 +32,9 @@ class ReplicationContextClusterTest {
         this.runner
             .withPropertyValues("processhub.redundancy.replication.factor=cluster-size",
                     "processhub.redundancy.replication.model=active-passive",
-                    "processhub.redundancy.replication.signal=all")
+                    "processhub.redundancy.replication.signal=none")
             .run((context) -> assertThat(redundancy(context))
-                .isEqualTo(new Replication(Factor.CLUSTER_SIZE, Model.ACTIVE_PASSIVE, Signal.ALL)));
+                .isEqualTo(new Replication(Factor.CLUSTER_SIZE, Model.ACTIVE_PASSIVE, Signal.NONE)));
     }
 
     private static RedundancyStrategy redundancy(AssertableApplicationContext context) {

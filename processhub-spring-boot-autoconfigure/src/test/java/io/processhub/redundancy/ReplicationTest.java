@@ -59,7 +59,7 @@ class ReplicationTest {
         RedundancyStrategy strategy = new Replication(new Factor(2), Model.ACTIVE_PASSIVE, signal);
         assertThat(strategy.signals(Role.ACTIVE)).isEqualTo(active);
         assertThat(strategy.signals(Role.PASSIVE)).isEqualTo(passive);
-        assertThat(new Singularity().signals(Role.ACTIVE)).isFalse();
+        assertThat(new Singularity().signals(Role.ACTIVE)).isTrue();
     }
 
 }

@@ -63,7 +63,7 @@ class RoleMovesClusterTest {
 
     @AutoClose
     private static final TestApplications APPLICATIONS = TestApplications.withPreset(DATABASE.url(),
-            "processhub.durability.initialize-schema=always", "processhub.redundancy.replication.signal=all");
+            "processhub.durability.initialize-schema=always");
 
     private static final List<Class<?>> SOURCES = List.of(TestApplications.Plain.class, TestApplications.Database.class,
             Polling.class, Oblivious.class, Notified.class, Counter.class, Returning.class, Joining.class,

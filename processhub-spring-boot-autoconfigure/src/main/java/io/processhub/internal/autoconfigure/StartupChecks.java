@@ -52,7 +52,9 @@ final class StartupChecks {
                     "The child types " + stateful + " have a State, but the hub has no database. All states would be"
                             + " lost when the last member stops.",
                     "To keep them only in memory, add this line to the configuration:\n"
-                            + "    processhub.durability.store=none\n" + USE_DATABASE);
+                            + "    processhub.durability.store=none\n"
+                            + "Instances on several machines then also need processhub.cluster.bind-address, or each has its own states.\n"
+                            + USE_DATABASE);
         }
     }
 
@@ -104,7 +106,9 @@ final class StartupChecks {
                     "Other machines can reach this member at " + address
                             + ", so it needs a partition tolerance strategy and a decision on TLS.",
                     "Add these lines to the configuration of all members:\n    " + String.join("\n    ", missing)
-                            + "\nWith a database, processhub.preset=database replaces them.");
+                            + "\nMembers on several machines also need a way to find each other, such as this one:"
+                            + "\n    processhub.cluster.join.members=<host:5701 of each instance, or a name for all>"
+                            + "\nWith a database, processhub.preset=database replaces all of these.");
         }
     }
 

@@ -440,7 +440,8 @@ final class SourceLoop {
         int paused = update(kept.paused(), errors);
         kept.paused().forEach((spec) -> this.changedAt.putLast(spec.key(), Time.nanos()));
         if (paused > 0) {
-            log.info("Source {} omitted {} of its children; {}", this.name, paused, describeKept());
+            log.info("Source {} omitted {} of its children, including {}; {}", this.name, paused,
+                    kept.paused().getFirst().key(), describeKept());
         }
         return kept.expired();
     }

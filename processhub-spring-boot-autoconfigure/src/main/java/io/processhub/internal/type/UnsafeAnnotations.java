@@ -36,7 +36,8 @@ final class UnsafeAnnotations {
                 .forEach((annotation) -> {
                     throw new HubStartException("@" + annotation.getType().getSimpleName() + " on " + name
                             + " has no key. All children of this type share the cache, so one child would receive another's result.",
-                            "Add a key that includes the child's ID, as in key = \"#root.target.id\", or move the method to a singleton bean that takes the ID.");
+                            "Move the method to a singleton bean that takes the child's ID. Alternatively, give the class a public getId() method,"
+                                    + " and add a key with the ID and all arguments, as in key = \"{#root.target.id, #p0}\".");
                 });
             if (own.isPresent(Async.class) || inherited.isPresent(Async.class)) {
                 throw new HubStartException("@Async on " + name

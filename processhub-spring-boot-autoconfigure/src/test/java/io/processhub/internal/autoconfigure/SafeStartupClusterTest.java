@@ -150,7 +150,8 @@ class SafeStartupClusterTest {
                 "processhub.cluster.advertised-address=192.0.2.1");
         String majority = "processhub.partition-tolerance.strategy=majority-quorum";
         String noTls = "processhub.cluster.ssl.generate-keys=false";
-        assertFails(() -> start(WALLETS, TestCluster.merge(reachable))).contains(majority, noTls);
+        assertFails(() -> start(WALLETS, TestCluster.merge(reachable))).contains(majority, noTls,
+                "processhub.cluster.join.members");
         assertFails(() -> start(WALLETS, TestCluster.merge(reachable, majority, noTls)))
             .contains("initial-cluster-size")
             .doesNotContain(noTls);

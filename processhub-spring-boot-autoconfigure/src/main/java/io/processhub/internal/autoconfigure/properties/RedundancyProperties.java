@@ -37,13 +37,13 @@ public record RedundancyProperties(@DefaultValue(RedundancyProperties.SINGULARIT
      * changes to it. Also applies under the singularity strategy.
      */
     public record ReplicationOptions(@DefaultValue("2") String factor,
-            @DefaultValue("active-active") Replication.Model model, @DefaultValue("none") Replication.Signal signal) {
+            @DefaultValue("active-active") Replication.Model model, @DefaultValue("all") Replication.Signal signal) {
     }
 
     public @Nullable RedundancyStrategy builtIn() {
         return switch (this.strategy) {
             case SINGULARITY ->
-                (this.replication.signal == Replication.Signal.NONE) ? new Singularity() : new Replication(
+                (this.replication.signal == Replication.Signal.ALL) ? new Singularity() : new Replication(
                         new Replication.Factor(1), Replication.Model.ACTIVE_PASSIVE, this.replication.signal);
             case REPLICATION -> new Replication(Replication.Factor.of(this.replication.factor), this.replication.model,
                     this.replication.signal);
