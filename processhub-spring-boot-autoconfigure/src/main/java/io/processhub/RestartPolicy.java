@@ -92,7 +92,10 @@ public record RestartPolicy(Mode mode, int maxRestarts, Duration within, Backoff
         /** Restart the child if it fails, and remove it if it returns normally. */
         TRANSIENT,
 
-        /** Never restart the child. Remove it when it ends. */
+        /**
+         * Never restart the child. Remove it when it ends. If its stored arguments or
+         * state cannot be read, its start is retried.
+         */
         TEMPORARY
 
     }

@@ -15,8 +15,19 @@ public sealed interface ExitReason {
      * The child threw an exception, or its bean could not be created.
      *
      * @param error the type and message of the exception
+     * @param unreadable whether the child could not start because its stored arguments or
+     * state could not be read. Even a temporary child then gets another attempt.
      */
-    record Failed(String error) implements ExitReason {
+    record Failed(String error, boolean unreadable) implements ExitReason {
+
+        /**
+         * Create the reason for a failure of the child itself.
+         * @param error the type and message of the exception
+         */
+        public Failed(String error) {
+            this(error, false);
+        }
+
     }
 
 }

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import io.processhub.ChildKey;
 import io.processhub.ChildProgress;
 import io.processhub.ChildRecord;
+import io.processhub.ChildStateException;
 import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.RoleAware;
@@ -798,7 +799,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         catch (RuntimeException | Error unprintable) {
             log.warn("Child {} failed: {}", key(), text);
         }
-        return new ExitReason.Failed(text);
+        return new ExitReason.Failed(text,
+                this.initialized == null && FailureText.causes(ex)
+                    .anyMatch((cause) -> cause instanceof ChildTypes.InvalidArgsException
+                            || cause instanceof ChildStateException));
     }
 
 }

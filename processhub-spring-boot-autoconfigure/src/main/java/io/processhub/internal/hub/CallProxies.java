@@ -124,7 +124,7 @@ record CallProxies(LocalHub hub, ChildTypes types, boolean acceptsKeys) implemen
             return CompletableFuture.allOf();
         }
         return AfterCommit
-            .runIfWriting(() -> "delete " + key,
+            .delete(() -> "delete " + key, this.hub.id(), key::equals,
                     () -> call(key, DELETE, new Object[0],
                             Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT), null)
                         .thenAccept((_) -> {

@@ -281,7 +281,7 @@ public final class LocalHub implements Hub {
     public CompletableFuture<StopResult> stop(List<ChildKey> keys) {
         EntityRequests requests = this.run.hosting().entityRequests();
         requests.locator().gate().requireChanges();
-        return AfterCommit.runIfWriting(() -> "stop " + keys,
+        return AfterCommit.delete(() -> "stop " + keys, this.hubId, Set.copyOf(keys)::contains,
                 () -> guard(requests.stop(keys), keys::contains, "stop()"));
     }
 
@@ -506,8 +506,10 @@ public final class LocalHub implements Hub {
     CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
         Erasures erasures = this.run.erasures();
         erasures.requireNotSelected(selector);
-        return AfterCommit.runIfWriting(() -> "erase " + selector, () -> guard(erasures.erase(selector),
-                (key) -> new ErasureScope(selector).hasEntity(key.value()), "erase()"));
+        ErasureScope scope = new ErasureScope(selector);
+        Predicate<ChildKey> erased = (key) -> scope.hasEntity(key.value());
+        return AfterCommit.delete(() -> "erase " + selector, this.hubId, erased,
+                () -> guard(erasures.erase(selector), erased, "erase()"));
     }
 
     /** Count what an erasure would remove. */

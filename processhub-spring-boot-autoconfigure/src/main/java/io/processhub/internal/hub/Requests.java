@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -124,6 +125,7 @@ final class Requests {
 
     CompletableFuture<StartResult> start(List<ChildSpec> specs, List<ChildError> errors, StartOptions options) {
         this.gate.requireChanges();
+        specs.forEach((spec) -> AfterCommit.requireNotDeleted(this.hubId, spec.key()));
         OperatorCommandRouter.logOperatorRequest(this.hubId, "start " + specs.stream().map(ChildSpec::key).toList());
         List<ChildError> found = new ArrayList<>(errors);
         List<ChildSpec> encoded = encode(specs, found);
@@ -271,8 +273,25 @@ final class Requests {
     CompletableFuture<UpdateResult> update(List<ChildSpec> specs, List<ChildError> errors) {
         this.gate.requireChanges();
         List<ChildError> found = new ArrayList<>(errors);
-        List<ChildSpec> encoded = encode(specs, found);
+        List<ChildSpec> encoded = specs.stream()
+            .flatMap((spec) -> onlyPauses(spec) ? Stream.of(ReservedMetadata.removeFrom(spec))
+                    : encode(List.of(spec), found).stream())
+            .toList();
         return post(this.updates, (number) -> new CoordinatorInput.Update(number, encoded, found, TIMEOUT));
+    }
+
+    /**
+     * Return whether a spec pauses a registered child and changes only its metadata. That
+     * must work even if this release no longer has the child's type.
+     */
+    private boolean onlyPauses(ChildSpec spec) {
+        return spec.equals(spec.paused(true)) && this.view.find(spec.key())
+            .map(ChildRecord::spec)
+            .filter((registered) -> DurableRecords.marker(registered).equals(DurableRecords.marker(spec)))
+            .filter((registered) -> spec
+                .equals(new ChildSpec(registered.key(), registered.type(), registered.args(), registered.tags(),
+                        spec.metadata(), registered.restart(), registered.shutdown(), registered.placement())))
+            .isPresent();
     }
 
     CompletableFuture<UpdateResult> setPaused(List<ChildKey> keys, boolean paused) {

@@ -1,5 +1,8 @@
 package io.processhub.internal.logging;
 
+import java.util.Objects;
+import java.util.stream.Stream;
+
 import org.springframework.util.StringUtils;
 
 /** Describes application exceptions, even if their {@code toString()} method fails. */
@@ -55,6 +58,11 @@ public final class FailureText {
             root = root.getCause();
         }
         return root;
+    }
+
+    /** Return a failure and its causes, outermost first. */
+    public static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
     }
 
 }

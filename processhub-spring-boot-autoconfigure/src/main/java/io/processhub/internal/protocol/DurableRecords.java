@@ -37,7 +37,7 @@ public final class DurableRecords {
     }
 
     /** Return the part of a spec's metadata that its tombstone must retain. */
-    static Map<String, String> marker(ChildSpec spec) {
+    public static Map<String, String> marker(ChildSpec spec) {
         return isMarked(spec) ? Map.of(DURABLE, "false") : Map.of();
     }
 

@@ -146,7 +146,7 @@ public final class RestartHistory {
         return switch (reason) {
             case ExitReason.Stopped _ -> true;
             case ExitReason.Completed _ -> this.policy.mode() == Mode.PERMANENT;
-            case ExitReason.Failed _ -> this.policy.mode() != Mode.TEMPORARY;
+            case ExitReason.Failed failed -> this.policy.mode() != Mode.TEMPORARY || failed.unreadable();
         };
     }
 

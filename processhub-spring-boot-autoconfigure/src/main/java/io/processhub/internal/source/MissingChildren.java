@@ -47,7 +47,7 @@ final class MissingChildren {
 
     /**
      * The times of the kept children whose specs have not been updated yet, for example
-     * because no member has their type any more.
+     * during a database outage.
      */
     private Map<ChildKey, Instant> unstored = Map.of();
 

@@ -7,8 +7,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import io.processhub.ChildKey;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +41,7 @@ public final class AfterCommit {
      * @return the result of the work, which is cancelled on rollback
      */
     public static <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> work) {
-        return HAS_TRANSACTIONS ? Transaction.answer(work) : work.get();
+        return HAS_TRANSACTIONS ? Transaction.answer(work, (_, _) -> false) : work.get();
     }
 
     /**
@@ -48,10 +51,36 @@ public final class AfterCommit {
      * @param action completes the phrase "Failed to"
      */
     public static <T> CompletableFuture<T> runIfWriting(Supplier<String> action, Supplier<CompletableFuture<T>> work) {
+        return defer(action, (_, _) -> false, work);
+    }
+
+    /**
+     * Run a deletion like {@link #runIfWriting}. Until then, the transaction cannot use
+     * the children.
+     */
+    public static <T> CompletableFuture<T> delete(Supplier<String> action, String hubId, Predicate<ChildKey> children,
+            Supplier<CompletableFuture<T>> work) {
+        return defer(action, (hub, key) -> hub.equals(hubId) && children.test(key), work);
+    }
+
+    /**
+     * Reject the use of a child that this thread's transaction is about to delete,
+     * because the deletion would follow and undo it.
+     */
+    public static void requireNotDeleted(String hubId, ChildKey key) {
+        if (HAS_TRANSACTIONS && Transaction.deletes(hubId, key)) {
+            throw new IllegalStateException("Cannot call or start '" + key
+                    + "' in the transaction that deletes it, because the deletion"
+                    + " is executed only after the commit. End the transaction, and wait for the deletion first.");
+        }
+    }
+
+    private static <T> CompletableFuture<T> defer(Supplier<String> action, BiPredicate<String, ChildKey> deleted,
+            Supplier<CompletableFuture<T>> work) {
         if (!UnitOfWork.isInSpringTransaction() || Transaction.isReadOnly()) {
             return work.get();
         }
-        CompletableFuture<T> result = run(work);
+        CompletableFuture<T> result = Transaction.answer(work, deleted);
         var _ = result.whenComplete((_, failure) -> {
             if (failure != null && !result.isCancelled()) {
                 log.warn("Failed to {} after the commit: {}", action.get(), FailureText.withRoot(failure));
@@ -65,6 +94,9 @@ public final class AfterCommit {
 
         private final Supplier<CompletableFuture<T>> work;
 
+        /** Selects the children that the work deletes, by their hub and key. */
+        private final BiPredicate<String, ChildKey> deleted;
+
         /** The thread that runs the transaction, until the transaction completes. */
         private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>(Thread.currentThread());
 
@@ -75,20 +107,30 @@ public final class AfterCommit {
          */
         private final List<Object> savepoints = new ArrayList<>();
 
-        private Transaction(Supplier<CompletableFuture<T>> work) {
+        private Transaction(Supplier<CompletableFuture<T>> work, BiPredicate<String, ChildKey> deleted) {
             this.work = work;
+            this.deleted = deleted;
+        }
+
+        static boolean deletes(String hubId, ChildKey key) {
+            return TransactionSynchronizationManager.isSynchronizationActive()
+                    && TransactionSynchronizationManager.getSynchronizations()
+                        .stream()
+                        .anyMatch((pending) -> pending instanceof Transaction<?> deferred
+                                && deferred.owner.get() != null && deferred.deleted.test(hubId, key));
         }
 
         static boolean isReadOnly() {
             return TransactionSynchronizationManager.isCurrentTransactionReadOnly();
         }
 
-        static <T> CompletableFuture<T> answer(Supplier<CompletableFuture<T>> work) {
+        static <T> CompletableFuture<T> answer(Supplier<CompletableFuture<T>> work,
+                BiPredicate<String, ChildKey> deleted) {
             if (!TransactionSynchronizationManager.isSynchronizationActive()
                     || !TransactionSynchronizationManager.isActualTransactionActive()) {
                 return work.get();
             }
-            Transaction<T> transaction = new Transaction<>(work);
+            Transaction<T> transaction = new Transaction<>(work, deleted);
             TransactionSynchronizationManager.registerSynchronization(transaction);
             return transaction.answer;
         }

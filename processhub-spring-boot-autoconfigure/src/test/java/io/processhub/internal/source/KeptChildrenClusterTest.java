@@ -1,6 +1,7 @@
 package io.processhub.internal.source;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,6 +13,7 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
+import io.processhub.RestartPolicy;
 import io.processhub.State;
 import io.processhub.internal.time.Time;
 import io.processhub.support.TestApplications;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -167,12 +171,63 @@ class KeptChildrenClusterTest {
         }
     }
 
+    @Test
+    void childWhoseTypeWasDeletedExpiresAcrossRestarts() {
+        try (ClusterTestKit _ = start(1)) {
+            awaitRunning(30, 1);
+        }
+        ROWS.clear();
+        try (ClusterTestKit cluster = kit(WithoutType.class).start(1)) {
+            await().until(() -> {
+                Time.advance(Duration.ofSeconds(1));
+                poll(cluster);
+                return cluster.hub().children().stream().filter(ChildRecord::isPaused).count() == 30;
+            });
+        }
+        this.clock.advance(Duration.ofDays(8));
+        try (ClusterTestKit cluster = kit(WithoutType.class).start(1)) {
+            await().untilAsserted(() -> {
+                poll(cluster);
+                assertThat(cluster.hub().ended("row-0").join()).isPresent();
+                assertThat(cluster.hub().children()).isEmpty();
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = { OtherArguments.class, OtherState.class })
+    void temporaryChildSurvivesAReleaseThatCannotReadIt(Class<?> release) {
+        ROWS.clear();
+        try (ClusterTestKit cluster = start(1)) {
+            cluster.hub()
+                .start(ChildSpec.of("job", "connection", new Login("ann"))
+                    .restart(RestartPolicy.DEFAULT.withMode(RestartPolicy.Mode.TEMPORARY)))
+                .join()
+                .orThrow();
+            awaitRunning(1, 1);
+        }
+        try (ClusterTestKit cluster = kit(release).start(1)) {
+            await().until(() -> cluster.hub()
+                .find("job")
+                .stream()
+                .flatMap((row) -> row.claims().stream())
+                .anyMatch((claim) -> claim.incarnation() > 2));
+        }
+        try (ClusterTestKit _ = start(1)) {
+            awaitRunning(1, 2);
+        }
+    }
+
     private ClusterTestKit start(int members) {
         return kit().properties("processhub.sources.keep-removed=1h").start(members);
     }
 
     private ClusterTestKit kit() {
-        return TestApplications.kit(Application.class)
+        return kit(Application.class);
+    }
+
+    private ClusterTestKit kit(Class<?> application) {
+        return TestApplications.kit(application)
             .clock(this.clock)
             .properties("spring.datasource.url=" + this.database.url(), "processhub.preset=database",
                     "processhub.durability.initialize-schema=always", "processhub.sources.interval=1h");
@@ -199,6 +254,44 @@ class KeptChildrenClusterTest {
     }
 
     record Login(String user) {
+    }
+
+    record Renamed(String name) {
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class OtherArguments {
+
+        @Bean
+        @HubProcess("connection")
+        ChildProcess<Renamed> connection(State<Integer> cursor) {
+            return (_) -> cursor.set(0);
+        }
+
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class OtherState {
+
+        @Bean
+        @HubProcess("connection")
+        ChildProcess<Login> connection(State<List<Renamed>> cursor) {
+            return (_) -> cursor.set(List.of());
+        }
+
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class WithoutType {
+
+        @Bean
+        ChildSource tenants() {
+            return Stream::empty;
+        }
+
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -28,8 +28,10 @@ import javax.sql.DataSource;
 
 import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
+import io.processhub.ChildSpec;
 import io.processhub.ErasureSelector;
 import io.processhub.MessageSelector;
+import io.processhub.ProcessHubTemplate;
 import io.processhub.StateWatch;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.state.CheckpointCounts;
@@ -153,6 +155,26 @@ class H2TransactionsClusterTest extends DatabaseContracts {
         assertThat(account.call().amounts()).containsExactly(1L);
 
         transaction.<CompletableFuture<?>>execute((_) -> delete.get()).join();
+        assertThat(account.call().amounts()).isEmpty();
+    }
+
+    @Test
+    @Tag("variation")
+    @Tag("transactions")
+    void childCannotBeUsedInTheTransactionThatDeletesIt() {
+        Handle account = this.cluster.create("durable");
+        Handle other = this.cluster.create("durable");
+        ProcessHubTemplate hub = this.cluster.hub();
+        this.cluster.bean(TransactionTemplate.class).executeWithoutResult((status) -> {
+            var _ = hub.deleteEntity(Accounts.Account.class, account.entityId(),
+                    CallOptions.defaults().withEntityType("durable"));
+            assertThatThrownBy(() -> account.call().amounts()).hasMessageContaining("the transaction that deletes it");
+            var _ = hub.stop("job");
+            assertThatThrownBy(() -> hub.start(ChildSpec.of("job", "running", null)))
+                .hasMessageContaining("the transaction that deletes it");
+            assertThat(other.call().amounts()).isEmpty();
+            status.setRollbackOnly();
+        });
         assertThat(account.call().amounts()).isEmpty();
     }
 
