@@ -63,7 +63,8 @@ class CutOffIT {
             "majority-quorum, DROP, true" })
     void childrenStopTheirThreadsBeforeTheirSuccessorsBegin(String strategy, Links.BlockMode mode,
             boolean reachesDatabase) throws IOException {
-        start(3, "processhub.partition-tolerance.strategy=" + strategy);
+        start(3, "processhub.partition-tolerance.strategy=" + strategy,
+                "processhub.partition-tolerance.majority-quorum.initial-cluster-size=1");
         TestJvm isolated = this.members.getLast();
         long since = System.nanoTime();
         this.links.cut(Links.Route.between(List.of(List.of(1, 2), List.of(3))), mode);
