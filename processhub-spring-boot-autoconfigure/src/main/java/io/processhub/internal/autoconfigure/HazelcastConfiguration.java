@@ -50,6 +50,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * Provides the Hazelcast member that all hubs share: the application's member if it has
@@ -99,7 +100,8 @@ public class HazelcastConfiguration {
             Config config = joining.config(hubs,
                     (address) -> StartupChecks.requireChoicesBeyondLoopback(environment, address));
             // Generated keys are trusted only by the members with the same database.
-            if (!cluster.ssl().generatesKeys() && !TestRows.isIsolated(beans)) {
+            if (!cluster.ssl().generatesKeys() && !TestRows.isIsolated(beans)
+                    && ClassUtils.isPresent(HubRegistrar.JDBC, null)) {
                 beans.getBeanProvider(DurableDatabase.class)
                     .stream()
                     .filter(DurableDatabase::isShared)
