@@ -267,6 +267,23 @@
       <artifactId>spring-data-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For the leader recipe. The broker needs Jackson 2 only for JMX, and Spring would configure it in all other tests. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jms</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-broker</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Runs several Hazelcast members in one JVM on a mock network that can be partitioned. Its classes depend on JUnit 4. -->
     <dependency>
       <groupId>com.hazelcast</groupId>

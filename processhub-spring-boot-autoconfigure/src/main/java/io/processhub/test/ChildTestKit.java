@@ -109,6 +109,8 @@ public final class ChildTestKit implements AutoCloseable {
 
     private @Nullable Object state;
 
+    private @Nullable Instant alarm;
+
     private volatile @Nullable StandaloneChildRunner running;
 
     private boolean endAwaited;
@@ -389,6 +391,18 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     /**
+     * Set the alarm that an earlier instance of the child has stored.
+     * @param time the time of the alarm; a time in the past is due at once
+     * @return this kit
+     * @throws IllegalStateException if the child has already been started
+     */
+    public ChildTestKit alarm(Instant time) {
+        requireNew();
+        this.alarm = time;
+        return this;
+    }
+
+    /**
      * Set the child's initial role. The default is {@link Role#ACTIVE}.
      * @param role the initial role
      * @return this kit
@@ -444,7 +458,7 @@ public final class ChildTestKit implements AutoCloseable {
         StandaloneChildRunner started = new StandaloneChildRunner(this.spec,
                 (this.type != null && !ChildProcess.class.isAssignableFrom(this.type)) ? beanWithoutRun(this.type)
                         : beanWithRun(),
-                this.role, this.state, this.modules, this.clock);
+                this.role, this.state, this.alarm, this.modules, this.clock);
         this.running = started;
         // Wait for the exit reason, not only for run() to return: a stop before the
         // reason is recorded would hide a failure.

@@ -7,14 +7,16 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 
-import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.jms.config.JmsListenerEndpointRegistry;
 import org.springframework.util.Assert;
 
 @HubProcess("leader")
-record Leader(@Qualifier("orderListener") SmartLifecycle listener) implements ChildProcess<Void> {
+record Leader(JmsListenerEndpointRegistry registry) implements ChildProcess<Void> {
 
     public void run(ChildContext<Void> child) throws InterruptedException {
+        SmartLifecycle listener = registry.getListenerContainer("orders");
+        child.awaitActiveRole();
         try {
             listener.start();
             while (child.isActive()) {
@@ -23,8 +25,10 @@ record Leader(@Qualifier("orderListener") SmartLifecycle listener) implements Ch
             }
         }
         finally {
-            // On another thread, so that no interrupt cuts the stop short.
-            CompletableFuture.runAsync(listener::stop).join();
+            // On a new thread, so that no interrupt cuts the stop short.
+            CompletableFuture<Void> stopped = new CompletableFuture<>();
+            CompletableFuture.runAsync(() -> listener.stop(() -> stopped.complete(null)), Thread::startVirtualThread).join();
+            stopped.join();
         }
     }
 

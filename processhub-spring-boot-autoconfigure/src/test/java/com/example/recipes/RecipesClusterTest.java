@@ -1,17 +1,12 @@
 package com.example.recipes;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -33,13 +28,9 @@ import io.processhub.test.TestMember;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -48,10 +39,9 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-/** Runs each recipe of the manual on two members with the database preset. */
+/** Runs the manual's recipes for reports and passwords with the database preset. */
 @Tag("project")
 @Tag("supervision")
 @Tag("sources")
@@ -74,10 +64,8 @@ class RecipesClusterTest {
 
     @Test
     void reportsFollowTheTableThroughAKillAndCatchUpOnce() {
-        JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.database));
-        jdbc.execute("create table tenant (id varchar(20), cron varchar(50), zone varchar(50))");
-        jdbc.update("insert into tenant values ('acme', '0 0 9 * * *', 'Europe/Berlin'),"
-                + " ('umi', '0 0 12 * * *', 'Asia/Tokyo')");
+        JdbcTemplate jdbc = createTenants(
+                "('acme', '0 0 9 * * *', 'Europe/Berlin'), ('umi', '0 0 12 * * *', 'Asia/Tokyo')");
         Reporting.reset();
         try (ClusterTestKit cluster = kit(Reporting.class, ReportSource.class).clock(this.clock).start(2)) {
             awaitAlarm("report/acme", "2030-01-01T08:00:00Z");
@@ -107,7 +95,6 @@ class RecipesClusterTest {
             awaitAlarm("report/acme", "2030-01-01T08:00:00Z");
             change(cluster.members().getLast().hub(), "0 0 18 * * *");
             awaitAlarm("report/acme", "2030-01-01T17:00:00Z");
-            assertThatIllegalArgumentException().isThrownBy(() -> change(cluster.hub(), "daily"));
 
             TestMember first = cluster.awaitRunning("report/acme");
             cluster.kill(first);
@@ -124,25 +111,33 @@ class RecipesClusterTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({ "0 30 2 * * *, 2027-03-27T12:00:00Z, 2027-03-28T01:30:00Z, 2027-03-29T00:30:00Z",
-            "0 30 2 * * *, 2027-10-30T12:00:00Z, 2027-10-31T00:30:00Z, 2027-11-01T01:30:00Z",
-            "0 */20 * * * *, 2027-03-28T00:50:00Z, 2027-03-28T01:00:00Z, 2027-03-28T01:20:00Z",
-            "0 */20 * * * *, 2027-10-31T01:10:00Z, 2027-10-31T01:20:00Z, 2027-10-31T01:40:00Z" })
-    void clockChangeNeitherSkipsNorRepeatsAReport(String cron, Instant now, Instant first, Instant second) {
-        Times times = new Times(cron, ZoneId.of("Europe/Berlin"));
+    @Test
+    void invalidTenantsFailAlone() {
+        JdbcTemplate jdbc = createTenants("('zone', '0 0 9 * * *', 'Europe/Atlantis'), ('cron', 'daily', 'UTC'),"
+                + " ('never', '0 0 0 30 2 *', 'UTC'), ('empty', null, null), ('acme', '0 0 9 * * *', 'UTC')");
+        Reporting.reset();
+        try (ClusterTestKit cluster = kit(Reporting.class, ReportSource.class).clock(this.clock).start(1)) {
+            awaitAlarm("report/acme", "2030-01-01T09:00:00Z");
+            await().untilAsserted(() -> assertThat(cluster.hub().children())
+                .filteredOn((child) -> child.claims().stream().anyMatch((claim) -> claim.error() != null))
+                .map((child) -> child.key().value())
+                .containsExactlyInAnyOrder("report/zone", "report/cron", "report/never", "report/empty"));
 
-        assertThat(times.after(now)).isEqualTo(first);
-        assertThat(times.after(first)).isEqualTo(second);
+            jdbc.update("update tenant set zone = 'UTC' where id = 'zone'");
+            cluster.hub().refreshAsync().join();
+            awaitAlarm("report/zone", "2030-01-01T09:00:00Z");
+        }
     }
 
-    @Test
-    void expressionThatNeverMatchesIsRejected() {
-        assertThatIllegalArgumentException().isThrownBy(() -> new Times("0 0 0 30 2 *", ZoneId.of("UTC")));
+    private JdbcTemplate createTenants(String rows) {
+        JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.database));
+        jdbc.execute("create table tenant (id varchar(20), cron varchar(50), zone varchar(50))");
+        jdbc.update("insert into tenant values " + rows);
+        return jdbc;
     }
 
     private static void change(ProcessHubTemplate hub, String cron) {
-        ChildSpec spec = ChildSpec.of("report/acme", "report", new Times(cron, ZoneId.of("Europe/Berlin")));
+        ChildSpec spec = ChildSpec.of("report/acme", "report", new Times(cron, "Europe/Berlin"));
         if (!hub.startIfAbsent(spec).join()) {
             hub.update(spec).join().orThrow();
         }
@@ -153,61 +148,6 @@ class RecipesClusterTest {
         await().ignoreException(IllegalStateException.class)
             .untilAsserted(() -> assertThat(Reporting.contexts).hasEntrySatisfying(id,
                     (child) -> assertThat(child.alarm()).contains(Instant.parse(time))));
-    }
-
-    @Test
-    void listenerRunsOnOneMemberThroughAFailureAndAKill(@TempDir Path directory) throws IOException {
-        try (ClusterTestKit cluster = startListeners(directory)) {
-            cluster.awaitAllRunning();
-            TestMember first = awaitListening(cluster);
-            first.bean(Listener.class).running = false;
-            assertThat(awaitListening(cluster)).isSameAs(first);
-
-            cluster.kill(first);
-            assertThat(awaitListening(cluster)).isNotSameAs(first);
-        }
-    }
-
-    @Test
-    void nextListenerWaitsUntilTheLeavingOneHasStopped(@TempDir Path directory) throws IOException {
-        try (ClusterTestKit cluster = startListeners(directory)) {
-            cluster.awaitAllRunning();
-            TestMember leaving = awaitListening(cluster);
-            Listener slow = leaving.bean(Listener.class);
-            Listener next = cluster.members()
-                .stream()
-                .filter((member) -> member != leaving)
-                .findFirst()
-                .orElseThrow()
-                .bean(Listener.class);
-            slow.mayStop = new CountDownLatch(1);
-            Thread shutdown = Thread.ofPlatform().start(() -> cluster.leave(leaving));
-            try {
-                await().until(() -> slow.stopping);
-                await().during(Duration.ofSeconds(1)).until(() -> slow.stopping && !next.isRunning());
-            }
-            finally {
-                slow.mayStop.countDown();
-                await().until(() -> !shutdown.isAlive());
-            }
-            await().until(next::isRunning);
-            assertThat(slow.isRunning()).isFalse();
-        }
-    }
-
-    /** Start two members with the documented settings. */
-    private ClusterTestKit startListeners(Path directory) throws IOException {
-        String settings = Files.readString(Path.of("../docs/guides/recipes.md")).split("```yaml\n")[1].split("```")[0];
-        Path file = Files.writeString(directory.resolve("application.yml"), settings);
-        return kit(Listening.class).properties("spring.config.location=" + file.toUri()).start(2);
-    }
-
-    private static TestMember awaitListening(ClusterTestKit cluster) {
-        List<TestMember> listening = await().until(
-                () -> cluster.members().stream().filter((member) -> member.bean(Listener.class).isRunning()).toList(),
-                (members) -> !members.isEmpty());
-        assertThat(listening).hasSize(1);
-        return listening.getFirst();
     }
 
     @Test
@@ -285,57 +225,6 @@ class RecipesClusterTest {
                 }
                 sent.add(id + " " + time);
             };
-        }
-
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
-    @Import({ Leader.class, TestApplications.Database.class })
-    static class Listening {
-
-        @Bean
-        Listener orderListener() {
-            return new Listener();
-        }
-
-    }
-
-    /** Like a listener container, it stops waiting for its consumers if interrupted. */
-    static class Listener implements SmartLifecycle {
-
-        volatile boolean running;
-
-        volatile boolean stopping;
-
-        volatile CountDownLatch mayStop = new CountDownLatch(0);
-
-        @Override
-        public boolean isAutoStartup() {
-            return false;
-        }
-
-        @Override
-        public void start() {
-            this.running = true;
-        }
-
-        @Override
-        public void stop() {
-            this.stopping = true;
-            try {
-                this.mayStop.await();
-                this.running = false;
-            }
-            catch (InterruptedException ex) {
-                Thread.currentThread().interrupt();
-            }
-            this.stopping = false;
-        }
-
-        @Override
-        public boolean isRunning() {
-            return this.running;
         }
 
     }

@@ -1,7 +1,5 @@
 package com.example.recipes;
 
-import java.time.ZoneId;
-
 import com.example.recipes.TenantReport.Times;
 import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
@@ -17,7 +15,7 @@ class ReportSource {
     ChildSource reportTimes(JdbcClient database) {
         return () -> database.sql("select id, cron, zone from tenant")
             .query((row, _) -> ChildSpec.of("report/" + row.getString("id"), "report",
-                    new Times(row.getString("cron"), ZoneId.of(row.getString("zone")))))
+                    new Times(row.getString("cron"), row.getString("zone"))))
             .list()
             .stream();
     }

@@ -220,11 +220,12 @@ public final class StandaloneChildRunner {
      * Create a runner for a child that has not started yet.
      * @param spec the spec that the child's context exposes
      * @param state the initial state, or {@code null} if there is none
+     * @param alarm the time of the stored alarm, or {@code null} if there is none
      * @param time the clock for alarms and idle timeouts
      * @throws IllegalArgumentException if the arguments do not match the child's type
      * @throws io.processhub.ChildStateException if the state cannot be serialized
      */
-    public StandaloneChildRunner(ChildSpec spec, Bean bean, Role role, @Nullable Object state,
+    public StandaloneChildRunner(ChildSpec spec, Bean bean, Role role, @Nullable Object state, @Nullable Instant alarm,
             List<JacksonModule> modules, InstantSource time) {
         this.json = ValueJson.of(modules);
         this.key = spec.key();
@@ -234,10 +235,13 @@ public final class StandaloneChildRunner {
         LeaseDeadline lease = new LeaseDeadline(this.clock);
         StateSerializer serializer = new JsonStateSerializer(this.json);
         this.bytes = new StateCodec(serializer, StateSettings.DEFAULT_MAX_STATE_SIZE);
-        this.states = new SingleStateStore((state != null) ? new StoredState(isEntity() ? EntityKeys.START_ID : START,
-                0, 1, (state instanceof RawState raw) ? raw.json().getBytes(StandardCharsets.UTF_8)
-                        : this.bytes.writeUnverified(this.key, state, this.stateType))
-                : null);
+        StateEnvelope stored = StateEnvelope.of(switch (state) {
+            case null -> null;
+            case RawState raw -> raw.json().getBytes(StandardCharsets.UTF_8);
+            default -> this.bytes.writeUnverified(this.key, state, this.stateType);
+        }, alarm);
+        this.states = new SingleStateStore(stored.isEmpty() ? null
+                : new StoredState(isEntity() ? EntityKeys.START_ID : START, 0, 1, stored.encode()));
         Checkpoints checkpoints = new Checkpoints(new StateSettings(new HubStores(this.states), serializer,
                 StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT,
                 new EntitySettings(time, 1, EntitySettings.DEFAULT.saveTimeout()), MessageSettings.DEFAULT));

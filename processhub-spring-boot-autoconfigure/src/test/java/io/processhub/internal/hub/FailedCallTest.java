@@ -58,7 +58,7 @@ class FailedCallTest {
     @Test
     void callerReceivesCausesAndStackTraceIsLoggedOnce(CapturedOutput output) throws Exception {
         StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("reader-7", "reader", null),
-                StandaloneChildRunner.Bean.of(new BrokenReader(), BrokenReader.class), Role.ACTIVE, null, List.of(),
+                StandaloneChildRunner.Bean.of(new BrokenReader(), BrokenReader.class), Role.ACTIVE, null, null, List.of(),
                 Time.WALL);
         child.start();
         Reader reader = child.client(Reader.class);
@@ -80,7 +80,7 @@ class FailedCallTest {
     @Tag("variation")
     void hugeExceptionMessageIsTruncated() throws Exception {
         StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("reader-8", "reader", null),
-                StandaloneChildRunner.Bean.of(new BrokenReader(), BrokenReader.class), Role.ACTIVE, null, List.of(),
+                StandaloneChildRunner.Bean.of(new BrokenReader(), BrokenReader.class), Role.ACTIVE, null, null, List.of(),
                 Time.WALL);
         child.start();
         Reader reader = child.client(Reader.class);

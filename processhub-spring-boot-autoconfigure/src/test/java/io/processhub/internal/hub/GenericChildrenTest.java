@@ -51,7 +51,7 @@ class GenericChildrenTest {
 
     private final StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("a", "mails", List.of(MAIL)),
             StandaloneChildRunner.Bean.of(new MailStore(), MailStore.class), Role.ACTIVE, Map.of(MAIL.id(), MAIL),
-            List.of(), Time.WALL);
+            null, List.of(), Time.WALL);
 
     private final Mails mails = this.child.client(Mails.class);
 

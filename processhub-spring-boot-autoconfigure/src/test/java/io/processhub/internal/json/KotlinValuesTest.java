@@ -48,7 +48,7 @@ class KotlinValuesTest {
         Class<?> type = Class.forName("io.processhub.internal.json.KotlinValues$Draughtsman");
         ChildProcess<?> draughtsman = (ChildProcess<?>) type.getConstructor().newInstance();
         StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("a", "draughtsman", args),
-                StandaloneChildRunner.Bean.of(draughtsman, type), Role.ACTIVE, shapes, List.of(), Time.WALL);
+                StandaloneChildRunner.Bean.of(draughtsman, type), Role.ACTIVE, shapes, null, List.of(), Time.WALL);
         child.start();
         assertThat(child.ask(shapes, Integer.class, Duration.ofSeconds(30)).get()).isEqualTo(6);
         Class<?> api = Class.forName("io.processhub.internal.json.KotlinValues$Drawings");
