@@ -14,4 +14,4 @@ jobs:
     with:
       script: long
       parts: '["simulation", "generated", "cluster", "data", "load", "applications", "platforms", "slow-members", "faults", "soak"]'
-      timeout: 90
+      timeout: 240   # a test that hangs must reach its own timeout of two hours, so that it is reported

@@ -28,10 +28,11 @@ jobs:
         part: ${{ fromJSON(inputs.parts) }}
     runs-on: ubuntu-latest
     timeout-minutes: ${{ inputs.timeout }}
-    # The scripts install Debian packages, and the fault suite creates network namespaces.
+    # The scripts install Debian packages, and the fault suite creates network namespaces. Only the host's root cgroup can both
+    # contain processes and give its children a CPU limit.
     container:
       image: debian:12
-      options: --privileged --init --shm-size=1g
+      options: --privileged --cgroupns=host --init --shm-size=1g
     env:
       LANG: C.UTF-8
     steps:

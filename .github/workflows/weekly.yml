@@ -14,4 +14,4 @@ jobs:
     with:
       script: weekly
       parts: '["variants", "faults-variants", "postgres-18", "boot-4.1", "benchmarks"]'
-      timeout: 90
+      timeout: 240   # a test that hangs must reach its own timeout of two hours, so that it is reported

@@ -476,6 +476,19 @@ tests:
     promql_expr_test:
       - expr: count_over_time(ALERTS[1h])
         eval_time: 15m
+  - name: children fail or stall while another member is drained
+    interval: 1m
+    input_series:
+      - {series: 'processhub_children_failing{job="feeds", hub="default", instance="a"}', values: '1+0x9'}
+      - {series: 'processhub_children_failing{job="feeds", hub="default", instance="b"}', values: '0 NaN NaN NaN NaN NaN NaN NaN NaN NaN'}
+      - {series: 'processhub_children_stalled{job="feeds", hub="default", instance="a", step="grant"}', values: '1+0x9'}
+      - {series: 'processhub_children_stalled{job="feeds", hub="default", instance="b", step="grant"}', values: '0 NaN NaN NaN NaN NaN NaN NaN NaN NaN'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubChildrenDown"}', value: 1}
+          - {labels: '{alertname="ProcessHubChildrenFailing"}', value: 1}
   - name: a child keeps failing on two members in turn, and those of another hub fail only in one burst
     interval: 1m
     input_series:

@@ -1,6 +1,7 @@
 # Prometheus alerting rules. Each description explains how to respond. See docs/production/monitoring.md.
 # The labels namespace, job and hub identify a cluster. alerts-test.yaml tests the rules.
-# A hub that was deliberately stopped or drained reports NaN, so it counts as neither running nor lost.
+# A hub that was deliberately stopped or drained reports NaN, so it counts as neither running nor lost. A sum that includes
+# NaN is NaN, so compare such a gauge before you add it up.
 groups:
   - name: processhub
     rules:
@@ -16,7 +17,7 @@ groups:
         expr: >
           max by (namespace, job, hub) (processhub_registry_pending unless processhub_call_only == 1) > 0
           or sum by (namespace, job, hub) (processhub_children{state=~"starting|restarting|failed"}) > 0
-          or sum by (namespace, job, hub) (processhub_children_stalled{step=~"owner|registry|grant"}) > 0
+          or sum by (namespace, job, hub) (processhub_children_stalled{step=~"owner|registry|grant"} > 0)
           or 0 * group by (namespace, job, hub) (processhub:worker_members)
       - alert: ProcessHubNoMembers
         # A worker has disappeared, and none is running. The metric "up" would miss pods that have been deleted.
@@ -83,7 +84,7 @@ groups:
             docs/production/operations.md#a-stalled-child
       - alert: ProcessHubChildrenFailing
         # ProcessHubChildrenDown misses a child that runs for a while between its failures.
-        expr: sum by (namespace, job, hub) (max_over_time(processhub_children_failing[1m])) > 0
+        expr: sum by (namespace, job, hub) (max_over_time(processhub_children_failing[1m]) > 0)
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -71,6 +71,8 @@ kind: StatefulSet
 metadata: {name: feeds}
 spec:
   serviceName: feeds-members
+  # With this policy, a rollout replaces a pod even while another is down, which costs the quorum. Roll out only while all are ready.
+  # On Kubernetes 1.35.0 to 1.35.3, a rollback does not replace the broken pod until you delete it.
   podManagementPolicy: Parallel            # the first pod cannot become ready alone
   replicas: 3
   selector:
@@ -130,6 +132,7 @@ kind: PodDisruptionBudget
 metadata: {name: feeds}
 spec:
   maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow  # an unready pod must not block the drain of its node
   selector:
     matchLabels: {app: feeds}
 ---

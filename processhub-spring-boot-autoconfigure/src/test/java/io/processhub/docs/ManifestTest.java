@@ -8,6 +8,8 @@ import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -82,6 +84,15 @@ class ManifestTest {
         selected.removeIf((one) -> one.has("kubernetes.io/metadata.name"));
         assertThat(selected).hasSizeGreaterThan(5)
             .allSatisfy((labels) -> assertThat(labels).isEqualTo(this.pod.at("/metadata/labels")));
+    }
+
+    /** Otherwise, the unready pod of a broken release blocks the drain of its node. */
+    @ParameterizedTest
+    @ValueSource(strings = { "kubernetes.yaml", "kubernetes-no-database.yaml" })
+    void unreadyPodCanBeEvicted(String file) {
+        assertThat(DeploymentTest.documents(file)).filteredOn((one) -> isNamed(one, "PodDisruptionBudget", "feeds"))
+            .map((budget) -> budget.at("/spec/unhealthyPodEvictionPolicy").asString())
+            .containsExactly("AlwaysAllow");
     }
 
     @Test

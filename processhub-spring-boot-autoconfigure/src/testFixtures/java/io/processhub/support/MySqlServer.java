@@ -16,10 +16,11 @@ import static org.awaitility.Awaitility.await;
  */
 public final class MySqlServer extends DatabaseServer {
 
-    private static final Path PROGRAM = Path.of(
-            System.getenv()
-                .getOrDefault("PROCESSHUB_MYSQL_HOME", System.getProperty("user.home") + "/.cache/processhub/mysql"),
-            "bin", "mysqld");
+    /** The scripts use {@code HOME}, which a container can set apart from the user's. */
+    private static final String HOME = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+
+    private static final Path PROGRAM = Path
+        .of(System.getenv().getOrDefault("PROCESSHUB_MYSQL_HOME", HOME + "/.cache/processhub/mysql"), "bin", "mysqld");
 
     /** Start the server, or skip the test with a message if MySQL is not installed. */
     public static MySqlServer startOrSkip(String... options) {

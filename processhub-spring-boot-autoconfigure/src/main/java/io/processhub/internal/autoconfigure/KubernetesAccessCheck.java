@@ -45,8 +45,7 @@ record KubernetesAccessCheck(Map<String, String> properties) {
 
     private boolean isForbidden(String path) {
         try {
-            String namespace = orMounted(
-                    property("namespace", System.getenv().getOrDefault("KUBERNETES_NAMESPACE", "")), "namespace");
+            String namespace = namespace(System.getenv());
             PemSslStoreDetails ca = PemSslStoreDetails
                 .forCertificate(orMounted(property("ca-certificate", ""), "ca.crt"));
             String url = property("kubernetes-master", "https://kubernetes.default.svc") + path.formatted(namespace);
@@ -64,6 +63,13 @@ record KubernetesAccessCheck(Map<String, String> properties) {
             EscapingLogger.of(KubernetesAccessCheck.class).debug("Failed to check the pod's permissions", ex);
             return false;
         }
+    }
+
+    /** Return the namespace in which Hazelcast will look for members. */
+    String namespace(Map<String, String> variables) throws IOException {
+        String fallback = variables.getOrDefault("KUBERNETES_NAMESPACE",
+                variables.getOrDefault("OPENSHIFT_BUILD_NAMESPACE", ""));
+        return orMounted(property("namespace", fallback), "namespace");
     }
 
     /** As in Hazelcast, system properties and environment variables take precedence. */
