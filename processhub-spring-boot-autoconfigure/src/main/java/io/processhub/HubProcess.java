@@ -101,6 +101,10 @@ public @interface HubProcess {
      * <p>
      * A member with a fraction of a core can also report an occupied carrier for a
      * child's first call, which loads classes.
+     * <p>
+     * An interrupt does not end a platform thread's read from a {@code java.net.Socket}.
+     * Give the socket a read timeout, or a stop or a heartbeat timeout leaves the child
+     * stuck.
      * @return {@code true} to use platform threads instead of virtual threads
      */
     boolean computes() default false;
