@@ -80,13 +80,13 @@ public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullabl
         if (message.status() != StoredMessage.Status.PENDING) {
             return plain(Cause.ENDED);
         }
+        MessagePause pause = facts.pause();
+        long earliest = Math.max(now, Math.max(message.dueAt(), message.retryAt()));
+        if (pause != null && (pause.until() == null || pause.until().toEpochMilli() > earliest)) {
+            return new MessageWait(Cause.PAUSE, pause.until(), null, pause, null, false);
+        }
         if (message.dueAt() > now) {
             return until(Cause.TIME, message.dueAt());
-        }
-        MessagePause pause = facts.pause();
-        if (pause != null
-                && (pause.until() == null || pause.until().toEpochMilli() > Math.max(now, message.retryAt()))) {
-            return new MessageWait(Cause.PAUSE, pause.until(), null, pause, null, false);
         }
         if (message.retryAt() > now) {
             AttemptNote note = AttemptNote.find(message);

@@ -57,9 +57,10 @@ class MessageWaitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({ "0,500,READY", "0,1500,PAUSE", "2000,1500,RETRY", "2000,2500,PAUSE" })
-    void theLaterOfAPauseAndARetryIsTheCause(long retryAt, long until, Cause expected) {
-        StoredMessage message = message("id", "sender", 0, retryAt, null);
+    @CsvSource({ "0,0,500,READY", "0,0,1500,PAUSE", "0,2000,1500,RETRY", "0,2000,2500,PAUSE", "2000,0,1500,TIME",
+            "2000,0,2500,PAUSE" })
+    void theLatestOfAPauseADelayAndARetryIsTheCause(long dueAt, long retryAt, long until, Cause expected) {
+        StoredMessage message = message("id", "sender", dueAt, retryAt, null);
         MessagePause pause = new MessagePause(MessageSelector.ofType("mail"), "test", Instant.EPOCH,
                 Instant.ofEpochMilli(until));
         assertThat(MessageWait.of(message, new Given(null, pause, List.of(message), ReceiverState.FREE, null), NOW)
