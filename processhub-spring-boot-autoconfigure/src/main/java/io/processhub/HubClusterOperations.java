@@ -15,8 +15,8 @@ public interface HubClusterOperations {
      * replicas, the active one moves. The child stays on the target until a member joins
      * or leaves, and then returns to the owner that the distribution strategy selects. A
      * child with standbys stays until a {@link #rebalance()}, or until the member that it
-     * came from leaves. If the target has a standby, the two replicas swap their roles.
-     * Moving an entity moves its whole range.
+     * came from leaves. If the target has a standby, the two replicas swap their roles. A
+     * pause of the child also ends the move. Moving an entity moves its whole range.
      * @param id the child ID
      * @param member the target, one of {@link #members()}
      * @return a future that completes when the target holds the child, or fails with a

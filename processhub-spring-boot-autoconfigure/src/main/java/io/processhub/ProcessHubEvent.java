@@ -116,9 +116,11 @@ public sealed interface ProcessHubEvent {
      * @param epoch the epoch of the new claim
      * @param reason the reason for the change
      * @param promoted whether the new holder already ran a standby, which is now active
+     * @param role the role of the new claim, which is {@link Role#PASSIVE} if a standby
+     * has moved
      */
-    record ChildMoved(ChildKey key, MemberId from, MemberId to, long epoch, MoveReason reason,
-            boolean promoted) implements ProcessHubEvent {
+    record ChildMoved(ChildKey key, MemberId from, MemberId to, long epoch, MoveReason reason, boolean promoted,
+            Role role) implements ProcessHubEvent {
     }
 
     /**

@@ -66,9 +66,9 @@ import org.springframework.util.MimeTypeUtils;
  * {@code id}, {@code type}, {@code outcome}, {@code error}, {@code by}, {@code at} and
  * {@code member}. If the hub is not running here, an unknown child returns 503.</li>
  * <li>Each of the {@code moves} has the child, both members, the time at which this
- * member learned of it, the reason ({@code TAKEOVER}, {@code DRAIN} or {@code PLAN}), and
- * whether a standby became active. The new member also reports how long the start
- * took.</li>
+ * member learned of it, the reason ({@code TAKEOVER}, {@code DRAIN} or {@code PLAN}), the
+ * replica's {@code role}, and whether a standby became active. The new member also
+ * reports how long the start took.</li>
  * <li>An {@code entity} has its state ({@code json}), whether that can be shown
  * ({@code status}), its size ({@code bytes}), {@code revision} and {@code version} (1 by
  * default). It also has {@code active}, {@code alarm}, {@code writtenAt} if that is
@@ -77,9 +77,13 @@ import org.springframework.util.MimeTypeUtils;
  * {@code revision}.</li>
  * <li>Each of the {@code messages} has its receiver, method, arguments, failed attempts
  * and last error.</li>
- * <li>{@code pause} and {@code resume} return the affected {@code ids}, or 404 if no
- * child matches. If only some children fail, the others stay changed, and the request can
- * be repeated.</li>
+ * <li>A {@code plan} also has the number of children that would be {@code stopping}, and
+ * whether the {@code quorum} would be {@code KEPT} or {@code LOST}. On a member that only
+ * calls, that is {@code UNKNOWN}.</li>
+ * <li>{@code pause} and {@code resume} return the selected {@code ids} and how many of
+ * them {@code changed}, or 404 if no child matches. A dry run returns only that number.
+ * If only some children fail, the others stay changed, and the request can be
+ * repeated.</li>
  * </ul>
  * <p>
  * A member retains the recent failures of up to 5,000 children, and they are lost with
@@ -321,7 +325,8 @@ public final class ProcessHubEndpoint {
      * {@code type}, {@code id} and {@code group})
      * @param interrupt {@code true} to interrupt the methods of running messages
      * ({@code discard-message}, {@code discard-messages})
-     * @param dryRun {@code true} to only count the selected data ({@code erase})
+     * @param dryRun {@code true} to only count the selected data ({@code erase},
+     * {@code pause}, {@code resume})
      * @return the result with status 200 if the action has completed or 202 if it has
      * only been accepted, or a problem that explains why it was rejected
      */
@@ -352,12 +357,12 @@ public final class ProcessHubEndpoint {
                 case "replace-state" -> new EntityActions(named, type, id).replace(revision, json, values(context));
                 case "delete-entity" -> new EntityActions(named, type, id).delete();
                 case "erase" -> new EntityActions(named, type, id).erase(prefix, group, dryRun);
-                default ->
-                    new HubActions(named, id, member, members, weight, force, type, args, tags, tag).act(operation);
+                default -> new HubActions(named, id, member, members, weight, force, type, args, tags, tag, dryRun)
+                    .act(operation);
             });
         });
         this.audit.write(context, operation, new AuditTrail.ActionParameters(hub, id, member, members, weight, tag,
-                type, search, limit, group, duration, prefix, interrupt), answer);
+                type, search, limit, group, duration, prefix, interrupt, dryRun), answer);
         return answer;
     }
 

@@ -8,6 +8,9 @@ const TOAST_DURATION = 6_000;
 const PAUSE_DURATIONS = [["", "Until resumed"], ["5m", "5 minutes"], ["30m", "30 minutes"], ["2h", "2 hours"], ["1d", "1 day"]];
 const JOINING_MEMBER = "new-member:5701";
 
+/** Precedes the name of a schedule in the ID of its child. */
+export const SCHEDULE = "@schedule/";
+
 const dialog = document.getElementById("dialog");
 const toast = document.getElementById("toast");
 let toastTimer;
@@ -22,6 +25,9 @@ function notify(text, tone) {
   }
 }
 
+/** Create a button that ignores the second click of a double click. By then, another row or a dialog may be under the pointer. */
+const actionButton = (label, onclick, attributes) => button(label, (event) => event.detail > 1 || onclick(), attributes);
+
 /** Open the dialog, and return whether the user confirmed. Without a label, the dialog only informs. */
 function ask(title, text, label, ...controls) {
   answer(false);
@@ -31,8 +37,8 @@ function ask(title, text, label, ...controls) {
   };
   dialog.replaceChildren(h("h2", { id: "dialog-title" }, title), h("p", { id: "dialog-text" }, text), ...controls,
     h("div", { class: "buttons" },
-      button(label ? "Cancel" : "Close", close(false), { id: "cancel", autofocus: controls.length === 0 }),
-      label && button(label, close(true), { id: "confirm", class: /Stop|Drain|Delete|Discard|Erase/.test(label) ? "danger solid" : "solid" })));
+      actionButton(label ? "Cancel" : "Close", close(false), { id: "cancel", autofocus: controls.length === 0 }),
+      label && actionButton(label, close(true), { id: "confirm", class: /Stop|Drain|Delete|Discard|Erase/.test(label) ? "danger solid" : "solid" })));
   dialog.showModal();
   return new Promise((resolve) => answer = resolve);
 }
@@ -57,14 +63,31 @@ async function perform(context, operation, fields, done) {
   context.refresh();
 }
 
+/** Find out what an action would do, and pass that to `next`, unless the user has turned to something else meanwhile. */
+async function prepare(request, next) {
+  const view = location.hash;
+  notify("Checking what would happen…", "info");
+  try {
+    const effect = await request();
+    clearResult();
+    if (location.hash === view && !dialog.open) {
+      await next(effect);
+    }
+  } catch (error) {
+    notify(error.message, "bad");
+  }
+}
+
 /** Create the button of an action, or nothing if the user may not act. `subject` completes its accessible name. */
 const offer = (context, label, subject, onclick, attributes = {}) => context.mayAct
-  && button(label, onclick, { "aria-label": `${label} ${subject}`, ...attributes, disabled: context.stale || attributes.disabled });
+  && actionButton(label, onclick, { "aria-label": `${label} ${subject}`, ...attributes, disabled: context.stale || attributes.disabled });
 
 const confirmed = (context, label, subject, text, operation, fields, done, attributes) => offer(context, label, subject,
   async () => await ask(`${label} ${subject}?`, text, label) && perform(context, operation, fields, done), attributes);
 
 const isEntity = (id) => id.startsWith("@entity/");
+
+const sentences = (...parts) => parts.filter(Boolean).join(" ");
 
 /** Entities cannot be paused. The two buttons share a key, so that the focus stays when one replaces the other. */
 export const pauseOrResume = (context, id, paused) => !isEntity(id) && offer(context, paused ? "Resume" : "Pause", id,
@@ -73,11 +96,18 @@ export const pauseOrResume = (context, id, paused) => !isEntity(id) && offer(con
 /** Offer to pause and resume all children with a tag or a type. */
 export function pauseOrResumeAll(context, field, value) {
   const subject = `with the ${field} ${value}`;
-  const scope = `This applies to every child ${subject}, regardless of the other filters.`;
-  const done = (verb) => (result) => `${verb} ${children(result.ids?.length ?? 0)}.`;
+  const all = (verb, operation, note) => offer(context, `${verb} all`, subject, () => prepare(
+    () => act(context.hub, operation, { [field]: value, dryRun: "true" }),
+    async ({ changed }) => {
+      if (!changed) {
+        ask(`Nothing to ${operation}`, `No child ${subject} can be ${operation}d.`);
+      } else if (await ask(`${verb} all ${subject}?`, `This ${operation}s ${children(changed)}, regardless of the other filters. ${note}`, `${verb} all`)) {
+        await perform(context, operation, { [field]: value }, (result) => `${verb}d ${children(result.changed)}.`);
+      }
+    }));
   return [
-    confirmed(context, "Pause all", subject, `${scope} Paused children keep their state and reject calls.`, "pause", { [field]: value }, done("Paused")),
-    confirmed(context, "Resume all", subject, scope, "resume", { [field]: value }, done("Resumed")),
+    all("Pause", "pause", "Paused children keep their state and reject calls."),
+    all("Resume", "resume", "Children that their source or spec has paused stay paused."),
   ];
 }
 
@@ -92,26 +122,45 @@ export function restartParked(context, { type, tag }) {
     { type: type || undefined, tag: tag || undefined }, (result) => `Requested a restart of ${children(result.count)}.`);
 }
 
-export const stop = (context, { id, source }) => confirmed(context, "Stop", id,
-  isEntity(id) ? "The entity's active instance is stopped. The next call activates the entity again."
-    : "The child is removed from the hub and its stored state is deleted. This cannot be undone. "
-      + (source ? `The source ${source} will start it again, without its state, if it still returns the child. ` : "")
-      + "To keep the state, pause the child instead.",
-  "stop", { id }, `Stopped ${id}.`, { class: "danger" });
+function effectOfStop({ id, source, configured }) {
+  if (isEntity(id)) {
+    return "The entity's active instance is stopped. The next call, message or alarm activates the entity again.";
+  }
+  if (id.startsWith(SCHEDULE)) {
+    return "The record of the schedule's last run is deleted. If a member declares the schedule, it starts again within seconds. "
+      + "To keep it from running, pause it instead.";
+  }
+  return sentences("The child is removed from the hub and its stored state is deleted. This cannot be undone.",
+    source && `The source ${source} will start it again, without its state, if it still returns the child.`,
+    configured && "Unless children are durable, it starts again, without its state, when a member starts that lists it in processhub.children.",
+    "To keep the state, pause the child instead.");
+}
+
+export const stop = (context, child) => confirmed(context, "Stop", child.id, effectOfStop(child),
+  "stop", { id: child.id }, `Stopped ${child.id}.`, { class: "danger" });
+
+function effectOfMove({ id, replicas = [] }) {
+  if (isEntity(id)) {
+    return "All entities in this entity's range move, and stay on the new member until members join or leave, or you rebalance.";
+  }
+  return replicas.some((replica) => replica.role !== "ACTIVE")
+    ? "The active replica stays on the new member until its previous member leaves, the child is paused, or you rebalance."
+    : "The child stays on the new member until members join or leave, the child is paused, or you rebalance.";
+}
 
 export function move(context, child, disabled) {
   const targets = context.summary.members.filter((member) => member.status === "UP" && member.id !== mainReplica(child)?.member);
   return offer(context, "Move", child.id, async () => {
     const target = h("select", { id: "target" }, targets.map((member) => h("option", { value: member.id }, member.name)));
-    if (await ask(`Move ${child.id}?`, "The child stays on the new member until members join or leave, or until a rebalance.", "Move",
+    if (await ask(`Move ${child.id}?`, effectOfMove(child), "Move",
       h("label", {}, "New member", target))) {
       perform(context, "move", { id: child.id, member: target.value }, `Moved ${child.id} to ${memberName(context.summary, target.value)}.`);
     }
   }, { disabled: disabled || targets.length === 0 });
 }
 
-export const trigger = (context, name) => confirmed(context, "Trigger", name,
-  "The method runs one additional time. Its schedule does not change.", "trigger", { id: name }, `Triggered ${name}.`);
+export const trigger = (context, name, disabled) => confirmed(context, "Trigger", name,
+  "The method runs one additional time, after any current run. Its schedule does not change.", "trigger", { id: name }, `Triggered ${name}.`, { disabled });
 
 export const retryMessage = (context, { id, method, receiver }) => confirmed(context, "Retry", `message ${id}`,
   `${method} is delivered to ${receiver} again. Later messages from the same sender may already have taken effect.`,
@@ -122,7 +171,8 @@ export const discardMessage = (context, { id, slot, state, cause, method, receiv
   if (await ask(`Discard message ${id}?`,
     `${method} will never be delivered to ${receiver}${state === "PENDING" ? ", unless it is already running" : ""}. ${compensation && state === "PENDING" ? "Its onFailure message is not sent either. " : ""}This cannot be undone.`,
     "Discard", ...(cause === "RUNNING" ? [h("label", {}, "Running method", interrupt)] : []))) {
-    perform(context, "discard-message", { id, slot: slot ?? undefined, interrupt: interrupt.value || undefined }, "Discarded the message.");
+    perform(context, "discard-message", { id, slot: slot ?? undefined, interrupt: interrupt.value || undefined },
+      sentences("Discarded the message.", cause === "RUNNING" && "Its running attempt may still take effect."));
   }
 }, { class: "danger" });
 
@@ -147,22 +197,29 @@ const selector = ({ type, limit, group }) => ({ type: type || undefined, limit: 
 
 export const pauseMessages = (context, messages) => offer(context, "Pause", `messages of ${selection(messages)}`, async () => {
   const duration = h("select", { id: "duration" }, PAUSE_DURATIONS.map(([value, text]) => h("option", { value }, text)));
-  if (await ask(`Pause the messages of ${selection(messages)}?`, "Running messages end, and new ones wait. The pause survives deployments.", "Pause",
+  if (await ask(`Pause the messages of ${selection(messages)}?`,
+    "Running messages finish, and the others wait. The pause survives deployments, and replaces an operator's earlier pause of the same messages.", "Pause",
     h("label", {}, "Duration", duration))) {
     perform(context, "pause-messages", { ...selector(messages), duration: duration.value || undefined },
       () => `Paused the messages of ${selection(messages)}.`);
   }
 });
 
-export const resumeMessages = (context, messages) => offer(context, "Resume", `messages of ${selection(messages)}`,
-  () => perform(context, "resume-messages", selector(messages), `Resumed the messages of ${selection(messages)}.`));
+/** Offer to end all pauses with one selector, which the hub cannot end singly. Other pauses may still apply to their messages. */
+export function resumeMessages(context, pauses) {
+  const subject = `messages of ${selection(pauses[0])}`;
+  const text = `This ends ${count(pauses.length, "pause")}, set by ${pauses.map(({ by }) => by).join(" and ")}.`;
+  return offer(context, "Resume", subject, async () => (pauses.length === 1 || await ask(`Resume ${subject}?`, text, "Resume"))
+    && perform(context, "resume-messages", selector(pauses[0]), `Ended ${count(pauses.length, "pause")} of the ${subject}.`));
+}
 
 /** Offer to discard all pending messages that match the filters, of which there must be one. */
 export function discardPending(context, { type, group, search }) {
   const words = search?.trim() || undefined;
   const subject = ["pending messages", (type || group) && `of ${selection({ type, group })}`, words && `that match ${words}`].filter(Boolean).join(" ");
   return (type || group || words) && confirmed(context, "Discard all", subject,
-    "This includes delayed messages and those on other pages. They will never be delivered, and their onFailure messages are not sent. This cannot be undone.",
+    "This includes delayed messages and those on other pages. They will never be delivered, unless they are already running. "
+      + "Their onFailure messages are not sent. This cannot be undone.",
     "discard-messages", { ...selector({ type, group }), search: words },
     (result) => `Discarded ${count(result.count, "message")}.${result.more ? " Repeat the action for the rest." : ""}`, { class: "danger" });
 }
@@ -175,19 +232,14 @@ const erased = ({ entities, messages, pauses }) =>
   `${number(entities)} ${entities === 1 ? "entity" : "entities"}, ${count(messages, "message")} and ${count(pauses, "pause")}`;
 
 /** A deleted entity can still have messages, so this action needs no stored entity. */
-export const eraseEntity = (context, { type, id }) => offer(context, "Erase", id, async () => {
-  notify("Counting what would be erased…", "info");
-  try {
-    const counts = await act(context.hub, "erase", { type, id, dryRun: "true" });
-    clearResult();
+export const eraseEntity = (context, { type, id }) => offer(context, "Erase", id, () => prepare(
+  () => act(context.hub, "erase", { type, id, dryRun: "true" }),
+  async (counts) => {
     if (await ask(`Erase ${id}?`, `This erases ${erased(counts)}. Pending messages from other senders are given up, and their onFailure messages`
       + " are sent. This cannot be undone.", "Erase")) {
       await perform(context, "erase", { type, id }, (result) => `Erased ${erased(result)}.`);
     }
-  } catch (error) {
-    notify(error.message, "bad");
-  }
-}, { class: "danger", key: "erase" });
+  }), { class: "danger", key: "erase" });
 
 /** The state stays text, because parsing it would round large numbers. After a rejection, the editor reopens with the user's text. */
 export const replaceState = (context, { type, id, json, revision }) => offer(context, "Edit state", `of ${id}`, async () => {
@@ -214,22 +266,60 @@ export function cordonOrUncordon(context, { id, name, status }) {
     { key: "cordon", title: "A cordoned member keeps its children, but receives no new ones" });
 }
 
-export const drain = (context, { id, name, active }) => confirmed(context, "Drain", name,
-  `The member hands over ${children(active)} and leaves the hub. Its application keeps running, and must be restarted to rejoin.`
-    + (id === context.summary.localMember ? " This member serves the dashboard, so this page will stop showing live data." : ""),
-  "drain", { member: id }, `${name} is handing over its children.`, { class: "danger" });
+const loadPlan = (context, member) => read(context.hub, "plan", { limit: 1, ...(member ? { leave: member.id } : { join: JOINING_MEMBER }) });
+
+/** The plan counts only active entities, and does not tell them from other children. */
+const effectOnEntities = ({ members, entityTypes }, leaving) => entityTypes.length > 0
+  && (members.some(({ id, status }) => id !== leaving.id && status === "UP") ? "Idle entities start on another member when they are next used."
+    : "The member's entities are unavailable until another member accepts children.");
+
+/** Describe what stops if a member leaves. */
+function outage({ summary }, { stopping, quorum }, leaving) {
+  if (quorum === "LOST") {
+    return `The other members will lose the quorum, so ${children(stopping)} will stop until more members join.`;
+  }
+  return sentences(stopping > 0 && `${children(stopping)} will stop, because no other member can run ${stopping === 1 ? "it" : "them"}.`,
+    effectOnEntities(summary, leaving),
+    quorum === "UNKNOWN" && "This instance only calls, and does not know whether the other members keep the quorum.");
+}
+
+function effectOfDrain(context, member, plan) {
+  if (plan.error) {
+    return `The member leaves the hub. It is unknown how many children will stop: ${plan.error.message}`;
+  }
+  const handedOver = member.active - plan.stopping;
+  return sentences(handedOver > 0 ? `The member hands over ${children(handedOver)} and leaves the hub.` : "The member leaves the hub.",
+    outage(context, plan, member));
+}
+
+/** A member can also be drained if the plan is unavailable, for example because the distribution strategy fails. */
+export const drain = (context, member) => offer(context, "Drain", member.name, () => prepare(
+  () => loadPlan(context, member).catch((error) => ({ error })),
+  async (plan) => await ask(`Drain ${member.name}?`,
+    sentences(effectOfDrain(context, member, plan), "The member's application keeps running, and must be restarted to rejoin.",
+      member.id === context.summary.localMember && "This member serves the dashboard, so this page will stop showing live data."), "Drain")
+    && perform(context, "drain", { member: member.id }, `Requested a drain of ${member.name}.`)), { class: "danger" });
+
+const whileMovesPaused = ({ summary }) => summary.movesPaused && "Moves are paused, so this happens only after they are resumed.";
+
+export const rebalance = (context) => confirmed(context, "Rebalance", "the children",
+  sentences("Children that were moved manually or after failures return to their owners.", whileMovesPaused(context)),
+  "rebalance", {}, "Requested a rebalance.");
 
 export const resumeMoves = (context) => offer(context, "Resume", "moves", () => perform(context, "resume-moves", {}, "Resumed moves."));
 
-/** Show how many children would move if a member left, or if one joined when none is given. This changes nothing. */
-export const preview = (context, member) => button(member ? "Preview" : "Preview a join", async () => {
-  try {
-    const plan = await read(context.hub, "plan", { limit: 1, ...(member ? { leave: member.id } : { join: JOINING_MEMBER }) });
-    const shares = Object.entries((member ? plan.gains : plan.losses) ?? {}).filter(([, moved]) => moved > 0)
-      .map(([id, moved]) => `${number(moved)} ${member ? "to" : "from"} ${findMember(context.summary, id)?.name ?? id}`);
-    ask(member ? `If ${member.name} left` : "If another member joined",
-      `${number(plan.moving)} of ${children(plan.children)} would move${shares.length > 0 ? `: ${shares.join(", ")}` : ""}.`);
-  } catch (error) {
-    notify(error.message, "bad");
-  }
-}, { disabled: context.stale, "aria-label": member && `Preview ${member.name} leaving`, title: member && "Show what would move if this member left" });
+function describeMoves({ summary }, plan, leaving) {
+  const moving = Object.values(plan.gains ?? {}).reduce((sum, gained) => sum + gained, 0);
+  const shares = Object.entries((leaving ? plan.gains : plan.losses) ?? {})
+    .map(([id, moved]) => `${number(moved)} ${leaving ? "to" : "from"} ${findMember(summary, id)?.name ?? id}`);
+  const what = summary.members.some((member) => member.standby > 0)
+    ? `${count(moving, "replica")} of ${children(plan.children)}, including standbys,` : `${number(moving)} of ${children(plan.children)}`;
+  return `${what} would move${shares.length > 0 ? `: ${shares.join(", ")}` : ""}.`;
+}
+
+/** Show how many children would move or stop if a member left, or if one joined when none is given. This changes nothing. */
+export const preview = (context, member) => actionButton(member ? "Preview" : "Preview a join", () => prepare(
+  () => loadPlan(context, member),
+  (plan) => ask(member ? `If ${member.name} left` : "If another member joined",
+    sentences(plan.quorum !== "LOST" && describeMoves(context, plan, Boolean(member)), member ? outage(context, plan, member) : whileMovesPaused(context)))),
+{ disabled: context.stale, "aria-label": member && `Preview ${member.name} leaving`, title: member && "Show what would happen if this member left" });

@@ -2,7 +2,7 @@ import { move, pauseOrResume, restart, stop } from "./actions.js";
 import { read } from "./api.js";
 import { h } from "./dom.js";
 import { moveList } from "./moves.js";
-import { href } from "./route.js";
+import { backTo, href } from "./route.js";
 import {
   SHOW_VALUES, WITHHELD, button, card, childState, clock, code, count, date, duration, empty, entityHref, errorNotice, facts, fullTime, heading, mainReplica,
   memberLabel, outcomePill, relativeTime, replicaState, statePill, table, tagLinks,
@@ -48,7 +48,7 @@ export const progressCard = (running) => running?.length > 0 && card("progress",
   running.map((work) => [h("p", {}, `${work.method} is running.`), progressValue(work)]));
 
 const title = (id, ...rest) => [
-  h("a", { class: "back", href: href("children") }, "← Children"),
+  h("a", { class: "back", href: backTo("children") }, "← Children"),
   h("div", { class: "title" }, heading(h("span", { class: "id" }, id)), rest),
 ];
 

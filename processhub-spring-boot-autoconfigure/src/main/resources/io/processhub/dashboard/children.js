@@ -3,21 +3,34 @@ import { read } from "./api.js";
 import { h } from "./dom.js";
 import { PAGE_SIZE, filterForm, pager } from "./lists.js";
 import { href } from "./route.js";
-import { STATES, childLink, childState, children as countChildren, empty, heading, mainReplica, memberLabel, relativeTime, statePill, table, tagLinks } from "./widgets.js";
+import {
+  STATES, address, childLink, childState, children as countChildren, empty, heading, mainReplica, memberLabel, memberName, relativeTime, replicaState,
+  statePill, table, tagLinks,
+} from "./widgets.js";
 
 /** The searchable list of children. */
 
 const ALL = ["", "All"];
+
+/** The filter uses the address of a member, because its ID changes with every start. */
+const memberOptions = ({ members }) => new Map(members.map((member) => [address(member.id), member.name]));
+
+const isInHub = ({ members }, member) => members.some(({ id }) => [id, address(id)].includes(member));
 
 const filters = (context) => filterForm(context, (input, select) => [
   input("search", "ID", "Any part of the ID"),
   select("type", "Type", [ALL, ...context.summary.types.map((type) => [type, type])]),
   input("tag", "Tag", "Exact tag"),
   select("state", "State", [ALL, ...Object.entries(STATES).map(([state, [label]]) => [state, label]), ["FAILING", "Failing repeatedly"]]),
-  select("member", "Member", [ALL, ...context.summary.members.map((member) => [member.id, member.name])]),
+  select("member", "Member", [ALL, ...memberOptions(context.summary)]),
 ]);
 
 const errorLine = (error) => error && h("code", { class: "error", title: error }, error);
+
+/** The filters also match these replicas, so each shows its member, and its state unless it is running. */
+const otherReplicas = (summary, child) => child.replicas.filter((replica) => replica !== mainReplica(child)).map((replica) =>
+  h("small", {}, `${replica.role === "ACTIVE" ? "Also" : "Standby"} on ${memberName(summary, replica.member)} `,
+    replicaState(summary, replica) !== "RUNNING" && statePill(replicaState(summary, replica))));
 
 function rows(context, found) {
   const { summary } = context;
@@ -25,20 +38,25 @@ function rows(context, found) {
     ["ID", (child) => [childLink(child.id), errorLine(mainReplica(child)?.error ?? child.recentFailure?.error)], "lead wide"],
     ["State", (child) => [statePill(childState(summary, child)), child.recentFailure && h("small", { class: "failed" }, "Failed ", relativeTime(child.recentFailure.at))]],
     ["Type", (child) => h("span", { class: "clip", title: child.type }, child.type)],
-    ["Member", (child) => mainReplica(child) && [memberLabel(summary, mainReplica(child).member), child.replicas.length > 1 && ` +${child.replicas.length - 1}`]],
+    ["Member", (child) => mainReplica(child) && [memberLabel(summary, mainReplica(child).member), otherReplicas(summary, child)]],
     ["Tags", (child) => tagLinks(child.tags)],
     context.mayAct && ["Actions", (child) => pauseOrResume(context, child.id, childState(summary, child) === "PAUSED"), "actions"],
   ], found, (child) => child.id);
 }
 
-function nothingFound({ params }) {
+function nothingFound({ summary, params }) {
+  if (params.member && !isInHub(summary, params.member)) {
+    return empty("This member is not in the hub.");
+  }
   return empty("No children match. ", params.search && h("a", { href: href("child", { id: params.search }) }, "Check whether a child with this exact ID has ended."));
 }
 
 export const children = {
   title: () => "Children",
 
-  load: (hub, { search, type, tag, state, member, after }) => read(hub, "children", { search, type, tag, state, member, after, limit: PAGE_SIZE }),
+  async load(hub, { search, type, tag, state, member, after }, earlier, summary) {
+    return member && !isInHub(await summary, member) ? {} : read(hub, "children", { search, type, tag, state, member, after, limit: PAGE_SIZE });
+  },
 
   render(context, page) {
     const field = ["tag", "type"].find((name) => context.params[name]);

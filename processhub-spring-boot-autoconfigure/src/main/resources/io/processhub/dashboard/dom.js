@@ -81,7 +81,8 @@ function update(node, next) {
     node[name] = next[name];
   });
   patch(node, [...next.childNodes]);
-  if (next.model !== undefined && node.value !== next.model) {
+  // A filter's value is trimmed, which must not remove the space that the user has just typed.
+  if (next.model !== undefined && ![node.value, node.value.trim()].includes(next.model)) {
     node.value = next.model;
   }
 }

@@ -5,7 +5,7 @@ import { h } from "./dom.js";
 import { PAGE_SIZE, filterForm, pager } from "./lists.js";
 import { messageRows } from "./messages.js";
 import { moveList } from "./moves.js";
-import { href } from "./route.js";
+import { backTo, href } from "./route.js";
 import {
   WITHHELD, card, childLink, code, count, empty, errorNotice, errorText, facts, fullTime, heading, pill, relativeTime, statePill, table,
 } from "./widgets.js";
@@ -92,7 +92,7 @@ export const entity = {
   },
 
   render: (context, { found, missing, messages, moves, progress } = {}) => [
-    h("a", { class: "back", href: href("entities", { type: context.params.type }) }, "← Entities"),
+    h("a", { class: "back", href: backTo("entities", { type: context.params.type }) }, "← Entities"),
     h("div", { class: "title" }, heading(h("span", { class: "id" }, context.params.id)),
       found && status(found),
       (found || missing) && h("div", { class: "buttons" },

@@ -13,7 +13,7 @@ const previous = new Map();
 export function filterForm({ params, setParams }, controls) {
   const change = (name, delay) => (event) => {
     previous.clear();
-    setParams({ ...params, [name]: event.target.value, after: "" }, delay);
+    setParams({ ...params, [name]: event.type === "input" ? event.target.value.trim() : event.target.value, after: "" }, delay);
   };
   const input = (name, label, placeholder) => h("label", { key: name }, label,
     h("input", { id: name, type: "search", autocomplete: "off", spellcheck: "false", maxlength: 512, placeholder, model: params[name], oninput: change(name, TYPING_DELAY) }));

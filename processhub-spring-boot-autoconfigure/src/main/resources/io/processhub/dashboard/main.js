@@ -7,7 +7,7 @@ import { entities, entity } from "./entities.js";
 import { banner, bar } from "./frame.js";
 import { messages } from "./messages.js";
 import { overview } from "./overview.js";
-import { currentRoute, href } from "./route.js";
+import { currentRoute, href, remember } from "./route.js";
 import { schedules } from "./schedules.js";
 import { memberNumber } from "./widgets.js";
 
@@ -111,6 +111,7 @@ function setParams(params, delay) {
 }
 
 addEventListener("hashchange", () => {
+  remember(shown);
   shown = currentRoute();
   cancelDialog();
   clearResult();

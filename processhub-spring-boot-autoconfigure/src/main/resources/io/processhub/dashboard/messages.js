@@ -33,7 +33,7 @@ const STATES = { PENDING: "Pending", DEAD: "Dead letter", COMPENSATED: "Compensa
 
 const status = ({ state, cause, nextAttemptAt, blockedBy, pause, limit }) => [CAUSES[cause] ?? STATES[state],
   pause && h("small", {}, `Messages of ${selection(pause)}, by ${pause.by}`), limit && h("small", {}, `Limit ${limit}`),
-  blockedBy && h("small", {}, `Behind ${blockedBy}`), nextAttemptAt && h("small", {}, "Next attempt ", relativeTime(nextAttemptAt))];
+  blockedBy && h("small", {}, `Behind ${blockedBy}`), nextAttemptAt && h("small", {}, pause ? "The pause ends " : "Next attempt ", relativeTime(nextAttemptAt))];
 
 export const messageRows = (context, found) => table([
   ["Message", ({ id, receiver, method, sender, error, errorSummary, group, priority }) => [childLink(receiver), h("code", {}, method), h("small", { title: `Sent by ${sender}` }, id),
@@ -67,13 +67,18 @@ const limits = (context, found) => card("limits", "Limits", null, table([
   actions(context, ({ name }) => pauseMessages(context, { limit: name })),
 ], found, ({ name }) => name));
 
+const selectorKey = ({ type, limit, group }) => JSON.stringify([type, limit, group]);
+
+const lines = (render) => (same) => same.map((pause) => h("div", {}, render(pause)));
+
+/** The pauses with one selector share a row, because they end together. */
 const pauses = (context, found) => card("pauses", "Pauses", h("span", { class: "quiet" }, count(found.count, "pause")),
   table([
-    ["Messages of", (pause) => selection(pause), "lead wide"],
-    ["Set by", ({ by, since }) => [by, h("small", {}, relativeTime(since))], "lead"],
-    ["Ends", ({ until }) => (until ? relativeTime(until) : "When resumed")],
-    actions(context, (pause) => resumeMessages(context, pause)),
-  ], found.pauses.slice(0, PAGE_SIZE), (pause) => JSON.stringify([selection(pause), pause.by, pause.since])));
+    ["Messages of", ([pause]) => selection(pause), "lead wide"],
+    ["Set by", lines(({ by, since }) => [by, " ", h("span", { class: "quiet" }, relativeTime(since))]), "lead"],
+    ["Ends", lines(({ until }) => (until ? relativeTime(until) : "When resumed"))],
+    actions(context, (same) => resumeMessages(context, same)),
+  ], [...Map.groupBy(found.pauses, selectorKey).values()].slice(0, PAGE_SIZE), ([pause]) => selectorKey(pause)));
 
 const causes = (waiting = {}) => Object.keys(waiting).length > 0 && card("causes", "Why the oldest due messages wait", null, table([
   ["Cause", ([cause]) => CAUSES[cause], "lead wide"],

@@ -1,9 +1,9 @@
-import { cordonOrUncordon, drain, preview, restartParked, resumeMoves } from "./actions.js";
+import { cordonOrUncordon, drain, preview, rebalance, restartParked, resumeMoves } from "./actions.js";
 import { h } from "./dom.js";
 import { moveList } from "./moves.js";
 import { legend, ring } from "./ring.js";
 import { href } from "./route.js";
-import { STATES, card, childLink, children, color, count, duration, facts, heading, memberLabel, number, pill, statePill, table } from "./widgets.js";
+import { STATES, address, card, childLink, children, color, count, duration, facts, heading, memberLabel, number, pill, statePill, table } from "./widgets.js";
 
 /** The overview of a hub. It needs no data besides the summary. */
 
@@ -35,7 +35,7 @@ function issues(context) {
     !quorum.held && issue("bad", "quorum", "No quorum", line(`This member runs no children. ${quorum.visible < quorum.required
       ? `It sees ${quorum.visible} of the ${quorum.required} voters that a quorum requires.` : "Too few voters have confirmed its lease in time."}`)),
     members.filter((member) => member.status === "UNREACHABLE").map((member) => issue("bad", member.id, `${member.name} is unreachable`,
-      line(`It holds ${children(member.active + member.standby)}, which other members take over once it is confirmed to be down.`),
+      line(`It holds ${children(member.active)}${member.standby > 0 ? ` and ${count(member.standby, "standby")}` : ""}, which other members take over once it is confirmed to be down.`),
       showAll(`children of ${member.name}`, { member: member.id }))),
     TROUBLES.filter(([state]) => states[state]).map(([state, tone, adjective, explanation]) =>
       issue(tone, state, `${children(states[state])} ${states[state] === 1 ? "is" : "are"} ${adjective}`,
@@ -73,7 +73,7 @@ function memberTable(context) {
     ["Member", (member) => [memberLabel(summary, member.id),
       h("small", { title: Object.entries(member.labels).map((label) => label.join("=")).join("\n") }, notes(member))], "lead"],
     ["Status", (member) => statePill(member.status)],
-    ["Children", (member) => h("a", { class: `load ${color(member.id)}`, href: href("children", { member: member.id }), "aria-label": `${children(member.active)} on ${member.name}` },
+    ["Children", (member) => h("a", { class: `load ${color(member.id)}`, href: href("children", { member: address(member.id) }), "aria-label": `${children(member.active)} on ${member.name}` },
       number(member.active), h("span", { class: "meter" }, h("span", { style: `width: ${(100 * member.active) / most}%` })))],
     ["Actions", (member) => ["UP", "CORDONED"].includes(member.status)
       && h("div", { class: "buttons" }, preview(context, member), cordonOrUncordon(context, member), drain(context, member)), "actions"],
@@ -105,7 +105,7 @@ export const overview = {
       tiles(summary),
       h("div", { class: "columns" },
         h("div", { class: "stack" },
-          card("members", "Members", preview(context), memberTable(context)),
+          card("members", "Members", h("div", { class: "buttons" }, preview(context), rebalance(context)), memberTable(context)),
           card("moves", "Recent moves", null, moveList(summary, summary.moves, "No child has moved since this member started."))),
         h("div", { class: "stack" },
           card("distribution", "Ring", null, ring(summary), h("ul", { class: "legend" }, legend(summary).map((entry) => h("li", {}, entry)))),

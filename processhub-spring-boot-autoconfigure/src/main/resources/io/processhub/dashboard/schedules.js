@@ -1,12 +1,15 @@
-import { trigger } from "./actions.js";
+import { SCHEDULE, pauseOrResume, trigger } from "./actions.js";
 import { read } from "./api.js";
 import { h } from "./dom.js";
 import { href } from "./route.js";
-import { date, duration, empty, fullTime, heading, memberLabel, outcomePill, pill, relativeTime, table } from "./widgets.js";
+import { date, duration, empty, fullTime, heading, memberLabel, outcomePill, pill, relativeTime, statePill, table } from "./widgets.js";
 
 /** The scheduled methods, with their last and next runs. */
 
-function lastRun({ running, lastRun: run, unavailable }) {
+function lastRun({ running, lastRun: run, unavailable, paused }) {
+  if (paused) {
+    return statePill("PAUSED");
+  }
   if (unavailable) {
     return [pill("Unavailable", "warn"), h("small", {}, unavailable)];
   }
@@ -20,11 +23,12 @@ function lastRun({ running, lastRun: run, unavailable }) {
 }
 
 const rows = (context, all) => table([
-  ["Name", ({ name, schedule }) => [h("a", { class: "id", href: href("child", { id: `@schedule/${name}` }) }, name), h("small", {}, schedule)], "lead"],
+  ["Name", ({ name, schedule }) => [h("a", { class: "id", href: href("child", { id: SCHEDULE + name }) }, name), h("small", {}, schedule)], "lead"],
   ["Last run", lastRun, "wide"],
   ["Next run", ({ nextRun }) => nextRun && [relativeTime(nextRun), h("small", {}, fullTime(nextRun))]],
   ["Member", ({ member }) => member && memberLabel(context.summary, member)],
-  context.mayAct && ["Actions", ({ name }) => trigger(context, name), "actions"],
+  context.mayAct && ["Actions", ({ name, paused }) =>
+    h("div", { class: "buttons" }, pauseOrResume(context, SCHEDULE + name, paused), trigger(context, name, paused)), "actions"],
 ], all.toSorted((one, other) => one.name.localeCompare(other.name)), ({ name }) => name);
 
 export const schedules = {

@@ -68,7 +68,7 @@ export function relativeTime(value) {
 
 export const fullTime = (value) => date(value).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "medium" });
 
-const address = (id) => id.replace(/#[^#]*$/, "");
+export const address = (id) => id.replace(/#[^#]*$/, "");
 
 /** Members get a letter and a color in the order in which the page first sees them. The key is the address, because the ID differs between hubs. */
 const numbers = new Map();
@@ -123,7 +123,7 @@ export function childState(summary, child) {
 
 /** Create a button. A disabled one stays focusable, so that disabling it does not lose the keyboard position. */
 export const button = (label, onclick, { disabled, ...attributes } = {}) => h("button",
-  { type: "button", key: label, "aria-disabled": Boolean(disabled), onclick: () => disabled || onclick(), ...attributes }, label);
+  { type: "button", key: label, "aria-disabled": Boolean(disabled), onclick: (event) => disabled || onclick(event), ...attributes }, label);
 
 export const heading = (...content) => h("h1", { tabindex: -1 }, content);
 

@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A browser page that tests can inspect and operate by keyboard. */
+/** A browser page that tests can inspect and operate. */
 public final class BrowserPage {
 
     static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -103,6 +103,27 @@ public final class BrowserPage {
     public void activate(String name) {
         tabTo(name);
         press("Enter");
+    }
+
+    /**
+     * Double-click the first matching element. The second click goes to whatever is in
+     * its place once {@code between} has returned.
+     */
+    public void doubleClick(String selector, Runnable between) {
+        JsonNode box = evaluate("(e => (e.scrollIntoView({ block: 'center' }), e.getBoundingClientRect().toJSON()))"
+                + "(document.querySelector('" + selector + "'))");
+        click(box, 1);
+        between.run();
+        click(box, 2);
+    }
+
+    private void click(JsonNode box, int count) {
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            this.tools.call("Input.dispatchMouseEvent",
+                    Map.of("type", type, "button", "left", "clickCount", count, "x",
+                            box.path("x").asDouble() + box.path("width").asDouble() / 2, "y",
+                            box.path("y").asDouble() + box.path("height").asDouble() / 2));
+        }
     }
 
     public boolean fitsItsWidth() {

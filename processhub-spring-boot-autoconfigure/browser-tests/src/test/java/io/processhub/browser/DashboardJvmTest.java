@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartOptions;
@@ -174,6 +175,12 @@ class DashboardJvmTest {
         this.page.awaitCount("#children tbody tr", 10);
         assertThat(this.page.evaluate("document.activeElement.value").asString()).isEqualTo("D-123");
         hub().resume("feed-1200").join().orThrow();
+        this.page.type("4 ");
+        this.page.awaitCount("#children tbody tr", 1);
+        assertThat(this.page.evaluate("document.activeElement.value").asString()).isEqualTo("D-1234 ");
+        this.page.activate("feed-1234");
+        this.page.activate("← Children");
+        this.page.awaitCount("#children tbody tr", 1);
 
         this.page.open(url("#/children?type=price-feed"));
         this.page.awaitText("#children tbody tr", "feed-0000");
@@ -201,14 +208,30 @@ class DashboardJvmTest {
         this.page.tabTo("tag");
         this.page.type("fx");
         this.page.awaitCount("#children tbody tr", 10);
+        this.page.activate("Resume all with the tag fx");
+        this.page.awaitText("dialog[open]", "No child with the tag fx can be resumed");
+        assertThat(this.page.count("#confirm")).isZero();
+        this.page.open(url("#/children?tag=fx&state=RUNNING"));
+        this.page.awaitCount("dialog[open]", 0);
+        this.page.awaitCount("#children tbody tr", 10);
+        this.page.doubleClick("#children tbody button", () -> {
+            this.page.awaitText("#toast", "Paused feed-0007.");
+            this.page.awaitCount("#children tbody tr", 9);
+        });
+        assertThat(this.page.text("#toast")).doesNotContain("Waiting", "feed-1007");
         this.page.activate("Pause all with the tag fx");
+        this.page.awaitText("dialog[open]", "This pauses 9 children");
+        assertThat(hub().withTag("fx")).filteredOn(ChildRecord::isPaused).hasSize(1);
         confirm();
-        this.page.awaitText("#toast", "Paused 10 children.");
+        this.page.awaitText("#toast", "Paused 9 children.");
         this.page.activate("Overview");
         this.page.awaitText("[data-state=PAUSED]", "10");
         this.page.open(url("#/children?tag=fx"));
+        hub().resume("feed-0007").join().orThrow();
         this.page.activate("Resume all with the tag fx");
+        this.page.awaitText("dialog[open]", "This resumes 9 children");
         confirm();
+        this.page.awaitText("#toast", "Resumed 9 children.");
         this.page.awaitCount("#children tbody .pill.good", 10);
     }
 
@@ -259,6 +282,27 @@ class DashboardJvmTest {
         confirm();
         this.page.awaitText("#schedules", "Succeeded");
         screenshots("schedules");
+        hub().pause("@schedule/yearly-report").join().orThrow();
+        this.page.awaitText("#schedules", "Paused");
+        assertThat(this.page.text("#schedules [aria-disabled]")).isEqualTo("Trigger");
+        this.page.activate("Resume @schedule/yearly-report");
+        this.page.awaitText("#schedules", "Succeeded");
+        openChild("@schedule/yearly-report");
+        this.page.activate("Stop @schedule/yearly-report");
+        this.page.awaitText("dialog[open]", "starts again within seconds");
+        this.page.press("Escape");
+    }
+
+    @Test
+    @Order(2)
+    void drainAndPreviewCountTheChildrenThatNoOtherMemberCanRun() {
+        String name = hub().localMember().name();
+        this.page.open(url("#/overview"));
+        for (String action : List.of("Preview " + name + " leaving", "Drain " + name)) {
+            this.page.activate(action);
+            this.page.awaitText("dialog[open]", "1 child will stop, because no other member can run it");
+            this.page.press("Escape");
+        }
     }
 
     @Test

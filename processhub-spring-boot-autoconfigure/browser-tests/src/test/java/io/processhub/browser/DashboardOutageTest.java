@@ -106,7 +106,7 @@ class DashboardOutageTest {
             page.awaitText(".title", "listed");
             page.activate("Stop listed");
             page.awaitText("dialog[open]", "Stop listed");
-            assertThat(page.text("dialog[open]")).doesNotContain("source");
+            assertThat(page.text("dialog[open]")).contains("processhub.children").doesNotContain("source");
         }
     }
 

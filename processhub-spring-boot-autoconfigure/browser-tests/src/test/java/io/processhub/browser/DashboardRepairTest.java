@@ -11,6 +11,7 @@ import javax.sql.DataSource;
 import io.processhub.ChildCallException;
 import io.processhub.HubMessage;
 import io.processhub.HubProcess;
+import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +60,9 @@ class DashboardRepairTest {
             page.open(shop.url(Shop.PAGE));
             page.awaitText("#attention", "2 dead letters");
             inspect(page, "dead-letters");
+            page.activate("Drain " + hub.localMember().name());
+            page.awaitText("dialog[open]", "entities are unavailable");
+            page.press("Escape");
             findAndRepair(page);
             assertThat(wallet.balance()).isEqualTo(new Balance(LARGE, HTML));
 
@@ -158,7 +162,17 @@ class DashboardRepairTest {
         inspect(page, "paused-messages");
         confirm(page, "Discard all pending messages of group " + HTML);
         page.awaitText("#toast", "Discarded 2 messages");
+        shop.hub()
+            .send(HubMessage.toEntity(Wallet.class, "grace", Wallet::balance).inGroup(HTML).after(Duration.ofHours(1)));
+        page.awaitText("#messages", "balance");
+        assertThat(page.text("#messages [data-label=Status]")).startsWith("Paused").doesNotContain("Next attempt");
+        shop.hub().pauseMessages(MessageSelector.ofLimit("wallet"), Duration.ofHours(1));
+        page.awaitText("#pauses", "2 pauses");
+        assertThat(page.count("#pauses button")).isOne();
+        inspect(page, "two-pauses");
         page.activate("Resume messages of limit wallet");
+        page.awaitText("dialog[open]", "This ends 2 pauses");
+        page.activate("confirm");
         page.awaitCount("#pauses", 0);
         await().until(() -> shop.hub().entity(Wallet.class, "grace").balance().equals(new Balance(11, "kept")));
     }

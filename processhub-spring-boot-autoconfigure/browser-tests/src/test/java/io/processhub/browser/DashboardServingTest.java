@@ -155,6 +155,7 @@ class DashboardServingTest {
             page.awaitText("#live", "Live");
             page.activate("Drain " + hub.localMember().name());
             page.awaitText("dialog[open]", "This member serves the dashboard");
+            assertThat(page.text("dialog[open]")).contains("39 children will stop").doesNotContain("hands over");
             page.activate("confirm");
             page.awaitText("#banner", "The hub is not running on this member");
             assertThat(page.text("#live")).isEqualTo("Not live");

@@ -40,11 +40,12 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
      * @param duration the duration of a pause, if any
      * @param prefix the beginning of the erased IDs, if any
      * @param interrupt whether to interrupt running messages, if specified
+     * @param dryRun whether the action only counts, if specified
      */
     public record ActionParameters(String hub, @Nullable String id, @Nullable String member, @Nullable String members,
             @Nullable String weight, @Nullable String tag, @Nullable String type, @Nullable String search,
             @Nullable String limit, @Nullable String group, @Nullable String duration, @Nullable String prefix,
-            @Nullable String interrupt) {
+            @Nullable String interrupt, @Nullable String dryRun) {
 
         private Map<String, @Nullable Object> data() {
             Map<String, @Nullable Object> data = new LinkedHashMap<>();
@@ -61,6 +62,7 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
             data.put("duration", this.duration);
             data.put("prefix", this.prefix);
             data.put("interrupt", this.interrupt);
+            data.put("dryRun", this.dryRun);
             data.values().removeIf(Objects::isNull);
             return data;
         }
@@ -85,7 +87,7 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
     public void erased(CompletedErasure erasure) {
         ErasureSelector selector = erasure.selector();
         Map<String, @Nullable Object> data = new ActionParameters(erasure.hub(), selector.id(), null, null, null, null,
-                selector.type(), null, null, selector.group(), null, selector.prefix(), null)
+                selector.type(), null, null, selector.group(), null, selector.prefix(), null, null)
             .data();
         data.putAll(EntityActions.describe(erasure.result(), false));
         this.publisher.publishEvent(new AuditApplicationEvent("application", type("erase"), data));

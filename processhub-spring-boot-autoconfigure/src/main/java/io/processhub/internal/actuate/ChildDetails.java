@@ -31,11 +31,12 @@ import org.jspecify.annotations.Nullable;
  * @param blocked the child's calls and callbacks that have not returned in time
  * @param failures the latest failures on the current members, newest first
  * @param source the name of the {@link ChildSource} bean that the child belongs to
+ * @param configured whether the child comes from {@code processhub.children}
  */
 public record ChildDetails(String id, String type, String state, @Nullable Object args, Collection<String> tags,
         Map<String, Object> metadata, @Nullable Restart restart, String shutdown, long epoch,
         List<ChildPage.Replica> replicas, List<String> owners, String why, List<BlockedCode> blocked,
-        List<ChildHistories.Failure> failures, @Nullable String source) {
+        List<ChildHistories.Failure> failures, @Nullable String source, boolean configured) {
 
     private static final int MAX_STACKS = 10;
 
@@ -57,7 +58,8 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
         ChildSpec spec = EntityKeys.spec(key);
         return new ChildDetails(key.value(), spec.type(), "PASSIVATED", null, List.of(), Map.of(),
                 restart(spec.restart()), spec.shutdown().toString(), 0, List.of(), List.of(),
-                "The entity is passivated. The next call, message or alarm activates it.", List.of(), List.of(), null);
+                "The entity is passivated. The next call, message or alarm activates it.", List.of(), List.of(), null,
+                false);
     }
 
     private static ChildDetails of(OperatedHub hub, ChildRecord row, SanitizedValues values) {
@@ -66,11 +68,12 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
         ChildSpec spec = row.spec();
         ChildHistories histories = new ChildHistories(hub, List.of(row), ChildHistory.MAX_FAILURES);
         String source = spec.metadata().get(ChildSource.METADATA);
+        boolean configured = Ending.CONFIGURATION.equals(source);
         return new ChildDetails(row.key().value(), spec.type(), ChildPage.stateOf(row), values.args(spec.args()),
                 spec.tags(), values.metadata(spec.metadata()), restart(spec.restart()), spec.shutdown().toString(),
                 row.epoch(), histories.replicas(row), owners.stream().map(MemberId::value).toList(),
                 whereabouts.why(row, owners), blocked(hub, row.key()), histories.failures(row),
-                Ending.CONFIGURATION.equals(source) ? null : source);
+                configured ? null : source, configured);
     }
 
     private static List<BlockedCode> blocked(OperatedHub hub, ChildKey key) {

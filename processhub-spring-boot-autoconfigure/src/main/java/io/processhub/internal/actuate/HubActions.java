@@ -3,8 +3,10 @@ package io.processhub.internal.actuate;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.ChildError;
@@ -41,10 +43,11 @@ import org.springframework.util.StringUtils;
  * @param args the child's arguments as JSON
  * @param tags the child's tags, separated by commas
  * @param tag the tag of the children to pause, resume or restart
+ * @param dryRun whether a pause or resume only counts the children that it would change
  */
 public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String member, @Nullable String members,
         @Nullable String weight, @Nullable String force, @Nullable String type, @Nullable String args,
-        @Nullable String tags, @Nullable String tag) {
+        @Nullable String tags, @Nullable String tag, @Nullable String dryRun) {
 
     private static final List<String> KNOWN = List.of("start", "stop", "pause", "resume", "restart", "restart-parked",
             "move", "cordon", "uncordon", "weight", "drain", "pause-moves", "resume-moves", "rebalance",
@@ -96,11 +99,16 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
     }
 
     private Object setPaused(boolean paused) {
-        long given = Stream.of(this.id, this.tag, this.type).filter(Objects::nonNull).count();
-        if (given != 1) {
-            throw new IllegalArgumentException("id, tag, type: " + given + " are set (expected: exactly one)");
+        List<ChildRecord> selected = selected();
+        Set<ChildKey> changing = selected.stream()
+            .filter((row) -> row.isPaused() != paused && !Pauses.isDeclared(row.spec()))
+            .map(ChildRecord::key)
+            .collect(Collectors.toSet());
+        if (Query.flag("dryRun", this.dryRun)) {
+            return Map.of("changed", changing.size());
         }
-        UpdateResult result = await(requestPause(paused));
+        List<ChildKey> keys = (this.id != null) ? List.of(key()) : selected.stream().map(ChildRecord::key).toList();
+        UpdateResult result = await(this.hub.hub().setPaused(keys, paused));
         if (this.id != null) {
             result.errors().forEach(this::reject);
         }
@@ -119,7 +127,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             throw RejectedRequestException
                 .notFound("no child has the " + ((this.tag != null) ? "tag '" + this.tag : "type '" + this.type) + "'");
         }
-        return Map.of("ids", result.ids());
+        return Map.of("ids", result.ids(), "changed", result.updated().stream().filter(changing::contains).count());
     }
 
     private static boolean isStillPaused(ChildError error) {
@@ -127,19 +135,22 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
                 && refused.cause() == ChildError.Refused.Cause.DECLARED_PAUSE;
     }
 
-    private CompletableFuture<UpdateResult> requestPause(boolean paused) {
+    /** Return the children that a pause or resume selects. */
+    private List<ChildRecord> selected() {
+        long given = Stream.of(this.id, this.tag, this.type).filter(Objects::nonNull).count();
+        if (given != 1) {
+            throw new IllegalArgumentException("id, tag, type: " + given + " are set (expected: exactly one)");
+        }
+        if (this.type != null && this.hub.hub().isEntityType(this.type)) {
+            throw RejectedRequestException.conflict("type '" + this.type
+                    + "' is an entity type, and entities cannot be paused or resumed. Use pause-messages or resume-messages for their messages.");
+        }
         ProcessHubOperations operations = this.hub.operations();
-        if (this.tag != null) {
-            return paused ? operations.pauseByTag(this.tag) : operations.resumeByTag(this.tag);
+        if (this.id != null) {
+            return operations.find(this.id).stream().toList();
         }
-        if (this.type != null) {
-            if (this.hub.hub().isEntityType(this.type)) {
-                throw RejectedRequestException.conflict("type '" + this.type
-                        + "' is an entity type, and entities cannot be paused or resumed. Use pause-messages or resume-messages for their messages.");
-            }
-            return paused ? operations.pauseByType(this.type) : operations.resumeByType(this.type);
-        }
-        return paused ? operations.pause(key().value()) : operations.resume(key().value());
+        return (this.tag != null) ? operations.withTag(this.tag)
+                : operations.children().stream().filter((row) -> isSelected(row.spec())).toList();
     }
 
     /**

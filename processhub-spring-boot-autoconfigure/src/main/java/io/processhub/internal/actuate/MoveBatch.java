@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 
 import io.processhub.ProcessHubEvent.MoveReason;
+import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param ids the IDs of the first few children
  * @param tookMillis the longest known time until a child ran again
  */
-public record MoveBatch(String from, String to, MoveReason reason, boolean promoted, Instant at, int count,
+public record MoveBatch(String from, String to, MoveReason reason, boolean promoted, Role role, Instant at, int count,
         boolean partial, List<String> ids, @Nullable Long tookMillis) {
 
     private static final Duration WINDOW = Duration.ofSeconds(3);
@@ -34,7 +35,7 @@ public record MoveBatch(String from, String to, MoveReason reason, boolean promo
         List<List<MovePage.Move>> batches = new ArrayList<>();
         Map<List<Object>, List<MovePage.Move>> open = new HashMap<>();
         for (MovePage.Move move : moves) {
-            List<Object> route = List.of(move.from(), move.to(), move.reason(), move.promoted());
+            List<Object> route = List.of(move.from(), move.to(), move.reason(), move.promoted(), move.role());
             List<MovePage.Move> batch = open.get(route);
             if (batch == null || !isClose(move, batch.getLast())) {
                 batch = new ArrayList<>();
@@ -57,8 +58,8 @@ public record MoveBatch(String from, String to, MoveReason reason, boolean promo
     private static MoveBatch of(List<MovePage.Move> batch, boolean partial) {
         MovePage.Move latest = batch.getFirst();
         List<String> ids = batch.stream().map(MovePage.Move::id).distinct().sorted().toList();
-        return new MoveBatch(latest.from(), latest.to(), latest.reason(), latest.promoted(), latest.at(), ids.size(),
-                partial, ids.stream().limit(MAX_IDS).toList(),
+        return new MoveBatch(latest.from(), latest.to(), latest.reason(), latest.promoted(), latest.role(), latest.at(),
+                ids.size(), partial, ids.stream().limit(MAX_IDS).toList(),
                 batch.stream().map(MovePage.Move::tookMillis).filter(Objects::nonNull).max(Long::compare).orElse(null));
     }
 

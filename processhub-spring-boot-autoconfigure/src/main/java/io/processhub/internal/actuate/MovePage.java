@@ -6,6 +6,7 @@ import java.util.List;
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubEvent.ChildMoved;
 import io.processhub.ProcessHubEvent.MoveReason;
+import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;
@@ -26,13 +27,14 @@ public record MovePage(String migration, List<Move> moves, @Nullable Move rangeM
      * @param reason {@code TAKEOVER} from a lost member, {@code DRAIN} from a leaving
      * member, otherwise {@code PLAN}
      * @param promoted whether a standby became the active replica
+     * @param role the role of the replica that has moved
      * @param tookMillis the milliseconds until the child ran again. A takeover is timed
      * from when the loss of the old member was detected, and any other move from when the
      * new member claimed the child. Unless a standby was promoted, only the new member
      * knows this value, and it is {@code null} until the child runs
      */
-    public record Move(String id, String from, String to, Instant at, MoveReason reason, boolean promoted, long epoch,
-            @Nullable Long tookMillis) {
+    public record Move(String id, String from, String to, Instant at, MoveReason reason, boolean promoted, Role role,
+            long epoch, @Nullable Long tookMillis) {
     }
 
     public static MovePage of(OperatedHub hub, RecentMoves moves, Query query) {
@@ -45,7 +47,7 @@ public record MovePage(String migration, List<Move> moves, @Nullable Move rangeM
         return hub.hub()
             .findArrival(key)
             .map((move) -> new Move(key.value(), move.from().value(), move.to().value(),
-                    Instant.ofEpochMilli(move.at()), move.reason(), false, move.epoch(), null))
+                    Instant.ofEpochMilli(move.at()), move.reason(), false, Role.ACTIVE, move.epoch(), null))
             .orElse(null);
     }
 

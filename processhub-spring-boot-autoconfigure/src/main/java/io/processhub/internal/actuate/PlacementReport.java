@@ -110,9 +110,11 @@ final class PlacementReport {
                     + (owners.isEmpty() ? "the child is waiting for an owner"
                             : names(owners) + " will take the child over once the holder is confirmed to be down");
         }
-        if (claim.role() == Role.ACTIVE && hasStandby && owners.indexOf(holder) > 0) {
+        boolean accepting = Succession.taking(this.members).stream().map(Member::id).anyMatch(holder::equals);
+        if (claim.role() == Role.ACTIVE && hasStandby && accepting && !owners.isEmpty()
+                && owners.indexOf(holder) != 0) {
             return here + " although " + strategy() + " prefers " + owners.getFirst()
-                    + ". If the role has moved manually or after failures, it returns after a rebalance";
+                    + ". If the role has moved manually or after failures, it returns after a rebalance or a pause";
         }
         if (owners.contains(holder)) {
             return here + " because " + strategy() + " selects that member as its owner (members accepting children: "
@@ -121,14 +123,14 @@ final class PlacementReport {
         if (member.status() == Member.Status.CORDONED) {
             return here + " because that member is cordoned: it keeps its children and receives no new ones";
         }
-        if (member.isUp() && Succession.taking(this.members).stream().map(Member::id).noneMatch(holder::equals)) {
+        if (member.isUp() && !accepting) {
             return here
                     + " until that member leaves, because a member with a newer application version is replacing it";
         }
         return here + (owners.isEmpty() ? ""
                 : " although " + strategy() + " assigns it to " + names(owners)
                         + ". Either it is about to move there, or it was moved away manually or after repeated failures"
-                        + " and returns when members join or leave, or after a rebalance");
+                        + " and returns when members join or leave, or after a rebalance or a pause");
     }
 
     static String explainState(Claim claim) {

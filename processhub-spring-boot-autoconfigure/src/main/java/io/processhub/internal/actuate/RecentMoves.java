@@ -56,7 +56,7 @@ final class RecentMoves {
 
         MovePage.Move shown() {
             return new MovePage.Move(this.move.key().value(), this.move.from().value(), this.move.to().value(), this.at,
-                    this.move.reason(), this.move.promoted(), this.move.epoch(),
+                    this.move.reason(), this.move.promoted(), this.move.role(), this.move.epoch(),
                     (this.took != null) ? this.took.toMillis() : null);
         }
 

@@ -224,6 +224,14 @@ public final class HubCoordinator {
     }
 
     /**
+     * Return whether one or more members would have a quorum after another has left. May
+     * be called from any thread.
+     */
+    public boolean isQuorumAfterLeave(int remaining) {
+        return this.parts.quorum.status().isQuorumAfterLeave(remaining);
+    }
+
+    /**
      * Return whether this member has just started, and has to wait for the timeout of
      * voters that it cannot find. May be called from any thread.
      */

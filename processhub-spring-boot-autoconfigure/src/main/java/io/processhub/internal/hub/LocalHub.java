@@ -566,6 +566,15 @@ public final class LocalHub implements Hub {
         return this.run.noProgress();
     }
 
+    /**
+     * Return whether one or more members would have a quorum after another has left. The
+     * result is empty on a member that only calls, which does not know the voters.
+     */
+    public Optional<Boolean> isQuorumAfterLeave(int remaining) {
+        return (this.run.view() instanceof Coordination worker)
+                ? Optional.of(worker.coordinator().isQuorumAfterLeave(remaining)) : Optional.empty();
+    }
+
     /** Return the configured peers if this member has reached none of them. */
     public List<String> unreachedPeers() {
         return this.cluster.unreachedPeers();

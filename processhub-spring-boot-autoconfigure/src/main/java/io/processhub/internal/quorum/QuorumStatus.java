@@ -68,6 +68,8 @@ public final class QuorumStatus {
 
     private volatile @Nullable Quorum published;
 
+    private volatile @Nullable VoterSet publishedVoters;
+
     private volatile boolean rejecting;
 
     private volatile boolean rejectingCalls;
@@ -189,6 +191,20 @@ public final class QuorumStatus {
         return new Quorum(this.requiredAtFirst == 0, this.member.membership().members().size(), this.requiredAtFirst);
     }
 
+    /**
+     * Return whether some members would have a quorum after one voter has left
+     * gracefully. May be called from any thread.
+     */
+    public boolean isQuorumAfterLeave(int remaining) {
+        VoterSet present = this.publishedVoters;
+        if (present == null || present.isArbitrated()) {
+            return true;
+        }
+        // Unreachable voters are removed only until the others are a majority.
+        int voters = Math.clamp(present.voters().size() - 1, remaining, 2 * remaining - 1);
+        return remaining >= VoterSet.quorum(this.strategy, voters, present.resizedTo());
+    }
+
     /** Return the error to report for a child while the quorum is missing. */
     public ChildError noQuorumError(ChildKey key) {
         Quorum quorum = published();
@@ -295,6 +311,7 @@ public final class QuorumStatus {
                 : this.lease.responsiveVoters().size();
         int required = (voterSet == null) ? needed(this.strategy, this.guard, this.member.membership().members().size())
                 : voterSet.quorum();
+        this.publishedVoters = voterSet;
         Quorum now = new Quorum(this.held, visible, required);
         if (!now.equals(this.published)) {
             this.published = now;

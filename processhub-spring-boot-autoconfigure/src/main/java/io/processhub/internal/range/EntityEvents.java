@@ -15,6 +15,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
+import io.processhub.Role;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
@@ -135,7 +136,7 @@ public final class EntityEvents {
         changes.moves()
             .forEach((move) -> move.keys()
                 .forEach((key) -> this.listener.accept(new ProcessHubEvent.ChildMoved(key, move.from(), move.to(),
-                        move.epoch(), move.reason(), false))));
+                        move.epoch(), move.reason(), false, Role.ACTIVE))));
         if (wantsRecords()) {
             changes.records().forEach(this::announce);
         }

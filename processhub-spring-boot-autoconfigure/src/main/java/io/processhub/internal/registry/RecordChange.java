@@ -58,7 +58,7 @@ record RecordChange(ChildRecord before, ChildRecord after, MembershipView member
     }
 
     private ChildMoved move(MemberId from, Claim to, boolean promoted) {
-        return new ChildMoved(this.after.key(), from, to.member(), to.epoch(), reason(from), promoted);
+        return new ChildMoved(this.after.key(), from, to.member(), to.epoch(), reason(from), promoted, to.role());
     }
 
     private MoveReason reason(MemberId from) {

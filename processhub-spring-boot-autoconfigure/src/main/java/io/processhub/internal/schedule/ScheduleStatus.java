@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param unavailable why its child did not respond; the times are then unknown
  */
 public record ScheduleStatus(String name, @Nullable String member, @Nullable String schedule, @Nullable Instant nextRun,
-        @Nullable Run running, @Nullable Run lastRun, @Nullable String unavailable) {
+        @Nullable Run running, @Nullable Run lastRun, @Nullable String unavailable, boolean paused) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -53,12 +53,11 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
         String name = nameOf(record);
         String member = record.active().map((claim) -> claim.member().value()).orElse(null);
         if (ScheduleKeys.isDormant(record.spec(), hub.members())) {
-            return CompletableFuture.completedFuture(new ScheduleStatus(name, null, null, null, null, null,
-                    "No connected member declares the schedule"));
+            return CompletableFuture
+                .completedFuture(unavailable(record, null, "No connected member declares the schedule"));
         }
         if (record.isPaused()) {
-            return CompletableFuture
-                .completedFuture(new ScheduleStatus(name, member, null, null, null, null, "The schedule is paused"));
+            return CompletableFuture.completedFuture(unavailable(record, member, "The schedule is paused"));
         }
         CompletableFuture<ScheduleState> reply;
         try {
@@ -67,10 +66,15 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
         catch (ProcessHubException ex) {
             reply = CompletableFuture.failedFuture(ex);
         }
-        return reply.handle((state, failure) -> (failure == null && state != null)
-                ? new ScheduleStatus(name, member, state.schedule(), state.nextRun(), state.running(), state.lastRun(),
-                        null)
-                : new ScheduleStatus(name, member, null, null, null, null, describe(hub, member, failure)));
+        return reply
+            .handle((state, failure) -> (failure == null && state != null)
+                    ? new ScheduleStatus(name, member, state.schedule(), state.nextRun(), state.running(),
+                            state.lastRun(), null, false)
+                    : unavailable(record, member, describe(hub, member, failure)));
+    }
+
+    private static ScheduleStatus unavailable(ChildRecord record, @Nullable String member, String reason) {
+        return new ScheduleStatus(nameOf(record), member, null, null, null, null, reason, record.isPaused());
     }
 
     private static String describe(ProcessHubOperations hub, @Nullable String member, @Nullable Throwable failure) {

@@ -106,6 +106,9 @@ class HubOperationsClusterTest {
         assertThat(member.post(HUB + "/restart", "{\"id\":\"Keep-1\"}").detail()).contains("it is paused");
         assertThat(member.post(HUB + "/move", "{\"id\":\"Keep-1\",\"member\":\"" + member.id() + "\"}").detail())
             .contains("is paused");
+        assertThat(member.post(HUB + "/pause", "{\"type\":\"keeper\",\"dryRun\":true}").body().path("changed").asInt())
+            .isOne();
+        assertThat(member.hub().find("keep-2").orElseThrow().isPaused()).isFalse();
         assertThat(affected("pause", "{\"type\":\"keeper\"}")).containsExactly("Keep-1", "keep-2");
         assertThat(affected("resume", "{\"id\":\"Keep-1\"}")).containsExactly("Keep-1");
         assertThat(member.hub().ask("Keep-1", "b", String.class).join()).isEqualTo("ab");

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.processhub.ProcessHubEvent.MoveReason;
+import io.processhub.Role;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +18,8 @@ class MoveBatchTest {
     @Test
     void childThatMovesRepeatedlyCountsOnce() {
         List<MovePage.Move> moves = Stream.of("b", "a", "b")
-            .map((id) -> new MovePage.Move(id, "first", "second", Instant.EPOCH, MoveReason.TAKEOVER, true, 1, null))
+            .map((id) -> new MovePage.Move(id, "first", "second", Instant.EPOCH, MoveReason.TAKEOVER, true, Role.ACTIVE,
+                    1, null))
             .toList();
         assertThat(MoveBatch.of(moves)).singleElement().satisfies((batch) -> {
             assertThat(batch.count()).isEqualTo(2);

@@ -8,6 +8,7 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent.ChildMoved;
 import io.processhub.ProcessHubEvent.ChildStarted;
 import io.processhub.ProcessHubEvent.MoveReason;
+import io.processhub.Role;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class MoveJournalTest {
 
     private void moved(Object source, long epoch) {
         this.journal.moved(new PayloadApplicationEvent<>(source,
-                new ChildMoved(ChildKey.of("c"), A, B, epoch, MoveReason.PLAN, false)));
+                new ChildMoved(ChildKey.of("c"), A, B, epoch, MoveReason.PLAN, false, Role.ACTIVE)));
     }
 
     private List<MovePage.Move> list(String hub) {

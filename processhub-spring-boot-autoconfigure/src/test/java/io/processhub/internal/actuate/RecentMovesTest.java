@@ -10,6 +10,7 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubEvent.ChildMoved;
 import io.processhub.ProcessHubEvent.MoveReason;
+import io.processhub.Role;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +30,7 @@ class RecentMovesTest {
     private final RecentMoves moves = new RecentMoves(() -> this.now);
 
     private void moved(String id, long epoch, MoveReason reason, boolean promoted) {
-        this.moves.onEvent(new ChildMoved(ChildKey.of(id), A, B, epoch, reason, promoted));
+        this.moves.onEvent(new ChildMoved(ChildKey.of(id), A, B, epoch, reason, promoted, Role.ACTIVE));
     }
 
     private void started(String id, long epoch) {

@@ -62,7 +62,7 @@ class EventsTest {
         one.completeMapCalls();
         assertThat(one.take(Effect.PublishEvent.class)).extracting(Effect.PublishEvent::event)
             .containsOnlyOnce(new ProcessHubEvent.ChildTakenOver(spec(0).key(), 11), new ProcessHubEvent.ChildMoved(
-                    spec(0).key(), B.id(), A.id(), 11, ProcessHubEvent.MoveReason.TAKEOVER, false));
+                    spec(0).key(), B.id(), A.id(), 11, ProcessHubEvent.MoveReason.TAKEOVER, false, Role.ACTIVE));
         one.tickAfter(Duration.ofSeconds(1));
         assertThat(one.take(Effect.LogInfo.class)).extracting(Effect.LogInfo::what)
             .containsExactly("Children moved from b#boot (lost) to a#boot: 1 [child-0]");
@@ -98,7 +98,7 @@ class EventsTest {
         one.completeMapCalls();
         assertThat(one.claimInMap(spec(0)).role()).isEqualTo(Role.ACTIVE);
         assertThat(one.published(ProcessHubEvent.ChildMoved.class)).containsExactly(new ProcessHubEvent.ChildMoved(
-                row.key(), B.id(), A.id(), 11, ProcessHubEvent.MoveReason.TAKEOVER, true));
+                row.key(), B.id(), A.id(), 11, ProcessHubEvent.MoveReason.TAKEOVER, true, Role.ACTIVE));
     }
 
     @Test

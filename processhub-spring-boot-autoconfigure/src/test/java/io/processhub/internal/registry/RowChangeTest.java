@@ -56,7 +56,7 @@ class RowChangeTest {
     }
 
     private static ChildMoved moved(Member from, Member to, long epoch, MoveReason reason) {
-        return new ChildMoved(spec(0).key(), from.id(), to.id(), epoch, reason, false);
+        return new ChildMoved(spec(0).key(), from.id(), to.id(), epoch, reason, false, Role.ACTIVE);
     }
 
     @Test
