@@ -12,6 +12,7 @@ const added = document.getElementById("added");
 const form = document.getElementById("add");
 const file = document.getElementById("file");
 const status = document.getElementById("status");
+const removal = document.getElementById("removal");
 const rows = new Map();
 let after = "";
 let next;
@@ -24,18 +25,30 @@ function showMessage(text, kind = "info") {
   added.dataset.kind = kind;
 }
 
+/** Name the monitors that a request has added, which it may have done although others failed. */
+function describeAdded(outcomes = []) {
+  const ids = outcomes.filter(({ outcome }) => outcome === "started").map(({ id }) => id);
+  return ids.length > 0 ? `Added ${ids.length.toLocaleString("en")} ${ids.length === 1 ? "monitor" : "monitors"}: ${ids.join(", ")}\n` : "";
+}
+
+/** Send a request, replace the previous message with its outcome, and return whether it succeeded. */
 async function send(url, options) {
   try {
     const response = await fetch(url, options);
-    if (response.ok) {
-      return response.status === 204 ? {} : await response.json();
-    }
-    const problem = await response.json().catch(() => ({}));
-    showMessage(problem.detail ?? `Request failed (${response.status}).`, "bad");
+    const { outcomes, detail = `Request failed (${response.status}).` } = await response.json().catch(() => ({}));
+    showMessage(describeAdded(outcomes) + (response.ok ? "" : detail), response.ok ? "info" : "bad");
+    return response.ok;
   } catch {
     showMessage("Cannot reach this member.", "bad");
+    return false;
   }
-  return undefined;
+}
+
+function confirmRemoval(id) {
+  document.getElementById("question").textContent = `Remove ${id}? Its results are deleted.`;
+  removal.returnValue = "";
+  removal.showModal();
+  return new Promise((resolve) => removal.onclose = () => removal.open || resolve(removal.returnValue === "remove"));
 }
 
 function part(parent, name, className) {
@@ -66,12 +79,13 @@ function create(id) {
   row.uptime = part(item, "div", "uptime");
   const buttons = part(item, "div", "buttons");
   row.pause = button(buttons, () => send(`${path}/${row.paused ? "resume" : "pause"}`, { method: "POST" }));
-  const remove = button(buttons, () => send(path, { method: "DELETE" }));
+  const remove = button(buttons, async () => await confirmRemoval(id) && send(path, { method: "DELETE" }));
   remove.textContent = "Remove";
   remove.setAttribute("aria-label", `Remove ${id}`);
   row.incident = part(item, "div", "incident");
-  row.incident.hidden = true;
+  row.incident.dataset.kind = "resolved";
   row.incidentText = part(row.incident, "span");
+  row.snooze = part(row.incident, "i");
   Object.assign(part(row.incident, "a"), { href: `${path}/incident`, textContent: "History" });
   row.acknowledge = button(row.incident, () => send(`${path}/incident/acknowledge`, { method: "POST" }));
   row.acknowledge.textContent = "Acknowledge";
@@ -132,12 +146,26 @@ function fill(row, report) {
   row.pause.setAttribute("aria-label", `${row.pause.textContent} ${report.monitor.id}`);
 }
 
+/** A retest and its result stay visible after the incident is resolved. */
+function showOrHideIncident(row) {
+  row.incident.hidden = row.incident.dataset.kind === "resolved" && !row.tally.textContent;
+}
+
+/** A snooze is a pause of messages, which cannot be watched. The next poll repeats a request that fails. */
+async function loadSnoozes() {
+  const response = await fetch(`incidents/snoozes?limit=${PAGE}&after=${encodeURIComponent(after)}`, { signal: AbortSignal.timeout(POLL_INTERVAL) });
+  if (response.ok) {
+    const ends = new Map(Object.entries(await response.json()));
+    rows.forEach((row, id) => row.snooze.textContent = ends.has(id) ? `Snoozed until ${new Date(ends.get(id)).toLocaleString("en-GB")}` : "");
+  }
+}
+
 function showIncident({ monitor, incident }) {
   const row = rows.get(monitor);
   if (row) {
     const kind = incident?.status.toLowerCase() ?? "resolved";
-    row.incident.hidden = kind === "resolved";
     row.incident.dataset.kind = kind;
+    showOrHideIncident(row);
     row.incidentText.textContent = incident ? `Incident ${kind} · ${incident.cause} · escalations: ${incident.escalations}` : "";
     row.acknowledge.hidden = kind !== "open";
   }
@@ -150,6 +178,7 @@ function showRetest(row, id, progress) {
   row.retest.setAttribute("aria-label", row.retesting ? `Cancel the retest of ${id}` : `Retest ${id}`);
   Object.assign(row.progress, { hidden: !row.retesting, max: total, value: done });
   row.tally.textContent = progress ? `Retest ${progress.status.toLowerCase()}: ${failed} of ${done} checks failed` : "";
+  showOrHideIncident(row);
 }
 
 /** Follow the incidents of the monitors on this page. The server sends their current states, and then each change. */
@@ -190,6 +219,9 @@ function show(page) {
     }
   });
   watchIncidents([...shown]);
+  if (list.querySelector(".incident:not([hidden])")) {
+    loadSnoozes().catch(() => {});
+  }
   next = page.next;
   document.getElementById("no-monitors").hidden = shown.size > 0 || after !== "";
   document.getElementById("pages").hidden = !next && after === "";
@@ -235,7 +267,6 @@ async function add(event) {
     body: JSON.stringify({ id: name, url, interval }),
   });
   if (started) {
-    showMessage(`Now monitoring ${name}.`);
     form.reset();
     document.getElementById("url").focus();
     load();
@@ -247,14 +278,19 @@ async function importFile() {
     const body = new FormData();
     body.append("file", file.files[0]);
     showMessage("Importing the file …");
-    const started = await send("monitors/import", { method: "POST", body });
-    if (started) {
-      showMessage(`${started.outcomes.length.toLocaleString("en")} monitors were added.`);
-    }
+    await send("monitors/import", { method: "POST", body });
     file.value = "";
     load();
   }
 }
+
+// By the second click of a double click, another row's button or the dialog may be under the pointer.
+addEventListener("click", (event) => {
+  if (event.detail > 1 && event.target.closest("main button:not(#pages *), dialog button")) {
+    event.preventDefault();
+    event.stopPropagation();
+  }
+}, { capture: true });
 
 form.addEventListener("submit", add);
 file.addEventListener("change", importFile);

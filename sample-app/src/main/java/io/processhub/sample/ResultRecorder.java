@@ -50,17 +50,29 @@ final class ResultRecorder {
 
     /**
      * Report a monitor's latest result to its incident, without waiting for the database.
+     * @param repeated whether the previous check had the same outcome
      */
-    void report(String monitor, CallResult result, History history, Runnable onFailure) {
+    void report(String monitor, CallResult result, boolean repeated, History history, Runnable onFailure) {
         Incidents target = this.incidents;
-        if (target != null) {
+        String failure = result.isUp() ? null : Objects.toString(result.error(), "Status " + result.status());
+        if (target != null && !repeated) {
             write(onFailure, () -> {
                 // A monitor that has never failed needs no entity.
                 if (history.up() < history.calls() || target.find(monitor).isPresent()) {
-                    target.report(monitor, result.time(),
-                            result.isUp() ? null : Objects.toString(result.error(), "Status " + result.status()));
+                    target.report(monitor, result.time(), failure);
                 }
             });
+        }
+        else if (target != null && failure != null) {
+            write(null, () -> target.reopen(monitor, result.time(), failure));
+        }
+    }
+
+    /** Resolve the incident of a failing monitor that has ended, if it was removed. */
+    void endedWhileDown(String monitor) {
+        Incidents target = this.incidents;
+        if (target != null) {
+            write(null, () -> target.resolveIfRemoved(monitor));
         }
     }
 

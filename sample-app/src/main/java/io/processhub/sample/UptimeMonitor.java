@@ -127,6 +127,9 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
             last.interrupt();
             last.join();
         }
+        if (Boolean.FALSE.equals(this.reportedUp)) {
+            this.recorder.endedWhileDown(Objects.requireNonNull(this.context).key().value());
+        }
         if (this.failure != null) {
             throw new IllegalStateException(this.failure);
         }
@@ -193,10 +196,9 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         if (result != null) {
             change((known) -> known.with(result));
             this.recorder.store(child, result);
-            if (!Objects.equals(this.reportedUp, result.isUp())) {
-                this.reportedUp = result.isUp();
-                this.recorder.report(child.key().value(), result, history(), () -> this.reportedUp = null);
-            }
+            boolean repeated = Objects.equals(this.reportedUp, result.isUp());
+            this.reportedUp = result.isUp();
+            this.recorder.report(child.key().value(), result, repeated, history(), () -> this.reportedUp = null);
         }
     }
 

@@ -4,17 +4,26 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
 
+import io.processhub.ChildProgress;
 import io.processhub.ChildSpec;
 import io.processhub.HubMessage;
+import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.StateWatch;
+import io.processhub.browser.BrowserPage;
+import io.processhub.browser.Chromium;
 import io.processhub.sample.incident.IncidentApi;
 import io.processhub.sample.incident.Incidents;
+import io.processhub.sample.incident.RetestApi;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -29,9 +38,9 @@ import static org.awaitility.Awaitility.await;
 @Tag("entities")
 @Tag("messages")
 @Tag("transactions")
-@TestPropertySource(
-        properties = { "sample.database=jdbc:h2:mem:incidents;DB_CLOSE_DELAY=-1", "processhub.durability.store=jdbc",
-                "sample.escalate-after=1h", "sample.timeout=10s", "spring.application.name=monitor-incident-test" })
+@TestPropertySource(properties = { "sample.database=jdbc:h2:mem:incidents;DB_CLOSE_DELAY=-1",
+        "processhub.durability.store=jdbc", "sample.escalate-after=1h", "sample.timeout=10s",
+        "management.endpoint.processhub.show-values=always", "spring.application.name=monitor-incident-test" })
 @Tag("extended")
 class MonitorIncidentTest extends OneMemberTest {
 
@@ -71,6 +80,7 @@ class MonitorIncidentTest extends OneMemberTest {
     @Test
     void snoozePausesOneMonitorsEscalationButNotItsReports(@Autowired ProcessHubTemplate hub,
             @Autowired Incidents incidents) {
+        hub.start(monitor("snoozed", "/").paused(true)).join().orThrow();
         List.of("snoozed", "awake")
             .forEach((id) -> hub.entity(IncidentApi.class, id).report(Instant.now(), "Status 503"));
         assertThat(this.api.post("/monitors/snoozed/incident/snooze?minutes=0", "application/json", "").status())
@@ -83,6 +93,79 @@ class MonitorIncidentTest extends OneMemberTest {
         awaitHistory("awake", "escalated", "opened");
         CompletableFuture.runAsync(() -> incidents.report("snoozed", Instant.now(), null)).join();
         awaitHistory("snoozed", "resolved", "opened");
+
+        // As the dashboard's Stop does.
+        hub.stop("snoozed").join().orThrow();
+        assertThat(this.api.post("/monitors/snoozed/incident/snooze", "application/json", "").status()).isEqualTo(404);
+        this.api.postJson(json("snoozed", "1h"));
+        assertThat(hub.messagePauses()).isEmpty();
+    }
+
+    @Test
+    void monitorThatIsStillDownReopensADeletedOrEditedIncident(@Autowired ProcessHubTemplate hub) {
+        hub.start(monitor("down", "/503")).join().orThrow();
+        awaitHistory("down", "opened");
+        hub.deleteEntity(IncidentApi.class, "down").join();
+        awaitHistory("down", "opened", "opened");
+        assertThat(replaceState("down", "{}").status()).isEqualTo(400);
+        String resolved = this.api.get("/monitors/down/incident")
+            .body()
+            .path("incident")
+            .toString()
+            .replace("OPEN", "RESOLVED");
+        await().until(() -> replaceState("down", resolved).status() == 200);
+        awaitHistory("down", "opened", "opened", "opened");
+    }
+
+    private Api.Response replaceState(String id, String json) {
+        String hub = "/actuator/processhub/uptime-monitor/";
+        String revision = this.api.get(hub + "entity?type=incident&id=" + id).body().path("revision").asString();
+        return this.api.post(hub + "replace-state", "application/json", new JsonMapper()
+            .writeValueAsString(Map.of("type", "incident", "id", id, "revision", revision, "json", json)));
+    }
+
+    @Test
+    void removalResolvesAnIncidentThatIsAboutToOpenAndCreatesNoOther(@Autowired ProcessHubTemplate hub) {
+        MessageSelector reports = MessageSelector.ofType("incident");
+        hub.pauseMessages(reports);
+        try {
+            hub.startAll(List.of(monitor("healthy", "/"), monitor("failed", "/503"))).join().orThrow();
+            await().until(() -> pendingMessages().contains("incident/failed"));
+            List.of("healthy", "failed").forEach((id) -> this.api.delete("/monitors/" + id));
+            assertThat(pendingMessages()).doesNotContain("incident/healthy");
+        }
+        finally {
+            hub.resumeMessages(reports);
+        }
+        await().untilAsserted(() -> assertThat(this.api.get("/monitors/failed/incident").text()).contains("RESOLVED"));
+    }
+
+    @Test
+    void pageShowsASnoozeAndARetestUntilTheirMonitorIsRemoved(@Autowired ProcessHubTemplate hub) throws Exception {
+        try (Chromium browser = Chromium.start()) {
+            hub.start(monitor("shop", "/503")).join().orThrow();
+            BrowserPage page = browser.page();
+            page.open(this.api.base() + "/");
+            page.awaitText(".incident", "Incident open");
+            this.api.post("/monitors/shop/incident/snooze", "application/json", "");
+            page.awaitText(".incident", "Snoozed until");
+            page.activate("Retest shop");
+            page.awaitText(".incident output", "Retest running");
+            page.screenshots("snoozed");
+            hub.update(monitor("shop", "/")).join().orThrow();
+            page.awaitText(".incident", "Incident resolved");
+            assertThat(page.count(".incident:not([hidden])")).isOne();
+
+            List<ChildProgress<RetestApi.Tally>> progress = new CopyOnWriteArrayList<>();
+            try (StateWatch _ = hub.watchProgress(RetestApi.class, "shop", RetestApi.Tally.class,
+                    (update) -> update.ifPresent(progress::add))) {
+                await().until(() -> !progress.isEmpty());
+                this.api.delete("/monitors/shop");
+                await().until(() -> progress.getLast().status() != ChildProgress.Status.RUNNING);
+            }
+            assertThat(progress.getLast().status()).isEqualTo(ChildProgress.Status.CANCELED);
+            assertThat(hub.messagePauses()).isEmpty();
+        }
     }
 
     @Test

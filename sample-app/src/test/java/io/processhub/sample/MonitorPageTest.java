@@ -1,6 +1,9 @@
 package io.processhub.sample;
 
 import java.io.IOException;
+import java.net.URI;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.processhub.ProcessHubTemplate;
 import io.processhub.browser.BrowserPage;
@@ -50,9 +53,62 @@ class MonitorPageTest extends OneMemberTest {
             page.awaitText("#children tbody", "a new one");
             page.open(this.api.base() + "/");
             page.activate("Remove a new one");
+            page.activate("confirm");
             page.awaitCount("#no-monitors:not([hidden])", 1);
             assertThat(page.problems()).isEmpty();
+
+            importWithExistingIds(page);
+            removeByDoubleClick(page);
+            errorIsVisibleUntilASuccess(page);
         }
+    }
+
+    private void importWithExistingIds(BrowserPage page) {
+        upload(page, IntStream.range(10, 12));
+        page.awaitText("#added", "Added 2 monitors: m10, m11");
+        upload(page, IntStream.range(10, 30));
+        page.awaitText("#added", "Added 18 monitors: m12, m13");
+        assertThat(page.text("#added")).contains("m29", "'m10' already exists", "'m11' already exists");
+        page.awaitCount("#monitors li", 20);
+    }
+
+    private void removeByDoubleClick(BrowserPage page) {
+        page.resize(1320, 500);
+        page.doubleClick("[aria-label=\"Remove m10\"]", () -> page.awaitText("dialog[open]", "m10"));
+        assertThat(page.count("dialog[open]")).isOne();
+        assertThat(ids()).hasSize(20);
+        page.doubleClick("#confirm", () -> page.awaitCount("#monitors li", 19));
+        assertThat(page.count("dialog[open]")).isZero();
+        page.activate("Remove m11");
+        page.press("Escape");
+        page.doubleClick("[aria-label=\"Pause m11\"]", () -> page.awaitText("#monitors li .state", "paused"));
+        assertThat(page.requests()).extracting(URI::getPath).doesNotContain("/monitors/m11/resume");
+        assertThat(ids()).hasSize(19);
+    }
+
+    private void errorIsVisibleUntilASuccess(BrowserPage page) throws IOException {
+        page.activate("Remove m29");
+        this.api.delete("/monitors/m29");
+        page.activate("confirm");
+        page.awaitText("#added[data-kind=bad]", "m29");
+        assertThat(page.evaluate("scrollY").asInt()).isGreaterThan(500);
+        assertThat(page.evaluate("document.querySelector('#added').getBoundingClientRect().top").asInt()).isBetween(0,
+                400);
+        page.screenshots("error");
+        page.activate("Pause m28");
+        page.awaitCount("#added:empty", 1);
+    }
+
+    private void upload(BrowserPage page, IntStream numbers) {
+        String rows = numbers.mapToObj((i) -> "m" + i + "," + this.target.url("/") + ",1h\\n")
+            .collect(Collectors.joining());
+        page.evaluate(
+                """
+                        (transfer => {
+                          transfer.items.add(new File(['id,url,interval\\n%s'], 'monitors.csv'));
+                          Object.assign(document.querySelector('#file'), { files: transfer.files }).dispatchEvent(new Event('change'));
+                        })(new DataTransfer())"""
+                    .formatted(rows));
     }
 
 }

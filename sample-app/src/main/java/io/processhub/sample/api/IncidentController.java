@@ -1,7 +1,9 @@
 package io.processhub.sample.api;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -78,10 +80,17 @@ final class IncidentController {
         if (minutes < 1 || minutes > MAX_SNOOZE_MINUTES) {
             throw new InvalidInputException("minutes: " + minutes + " (expected: 1 to " + MAX_SNOOZE_MINUTES + ")");
         }
-        if (incidents().find(Monitors.checked(id)).isEmpty()) {
+        if (incidents().find(this.monitors.require(id).key().value()).isEmpty()) {
             throw Problems.notFound("Monitor '" + id + "' has had no incident");
         }
         return incidents().snooze(id, Duration.ofMinutes(minutes));
+    }
+
+    @GetMapping("/incidents/snoozes")
+    Map<String, Instant> snoozes(@RequestParam(defaultValue = "") String after,
+            @RequestParam(defaultValue = "100") int limit) {
+        MonitorPage page = this.monitors.page(null, after, MonitorController.requireLimit(limit));
+        return incidents().snoozes(page.monitors().stream().map(MonitorRow::id).toList());
     }
 
     @PostMapping("/monitors/{id}/retest")

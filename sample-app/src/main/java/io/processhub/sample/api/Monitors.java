@@ -1,6 +1,5 @@
 package io.processhub.sample.api;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -58,8 +57,13 @@ final class Monitors {
      * The hub paces a large request, and times out only if it makes no progress.
      */
     StartResult start(List<ChildSpec> specs) {
-        return await(this.hub.startAll(specs, StartOptions.defaults().checkExisting(false)),
+        StartResult result = await(this.hub.startAll(specs, StartOptions.defaults().checkExisting(false)),
                 MAX_WAIT_SECONDS + specs.size() / MIN_STARTS_PER_SECOND);
+        if (this.incidents != null && !result.started().isEmpty()) {
+            // A monitor that was stopped in the dashboard leaves its snooze behind.
+            this.incidents.endSnoozes(result.started().keySet().stream().map(ChildKey::value).toList());
+        }
+        return result;
     }
 
     void stop(String id) {
@@ -68,7 +72,7 @@ final class Monitors {
             throw Problems.of(result.errors().getFirst());
         }
         if (this.incidents != null) {
-            this.incidents.report(id, Instant.now(), null);
+            this.incidents.close(id);
         }
     }
 
@@ -101,7 +105,7 @@ final class Monitors {
         return MonitorRow.of(require(id)).url();
     }
 
-    private ChildRecord require(String id) {
+    ChildRecord require(String id) {
         return this.hub.find(checked(id))
             .filter(UptimeMonitor::isMonitor)
             .orElseThrow(() -> Problems.notFound("Monitor '" + id + "' does not exist"));

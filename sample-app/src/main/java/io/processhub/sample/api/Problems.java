@@ -1,9 +1,11 @@
 package io.processhub.sample.api;
 
 import java.util.List;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildError;
 import io.processhub.StartResult;
+
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
 import org.springframework.web.ErrorResponseException;
@@ -37,9 +39,9 @@ final class Problems {
      */
     static ErrorResponseException notStarted(int asked, StartResult result) {
         List<ChildError> errors = result.errors();
-        String first = errors.getFirst().message();
-        ErrorResponseException problem = problem(worst(errors), (asked == 1) ? first
-                : errors.size() + " of " + asked + " monitors were not started. First error: " + first);
+        String messages = errors.stream().map(ChildError::message).collect(Collectors.joining("\n"));
+        ErrorResponseException problem = problem(worst(errors),
+                (asked == 1) ? messages : errors.size() + " of " + asked + " monitors were not started:\n" + messages);
         problem.getBody().setProperty("outcomes", StartReport.of(result).outcomes());
         return problem;
     }

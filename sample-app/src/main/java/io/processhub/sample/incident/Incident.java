@@ -2,6 +2,8 @@ package io.processhub.sample.incident;
 
 import java.time.Instant;
 
+import org.springframework.util.Assert;
+
 /**
  * The latest incident of a monitor, which is the state of its {@link IncidentEntity}.
  *
@@ -12,6 +14,12 @@ import java.time.Instant;
 public record Incident(Status status, String cause, int escalations, Instant checkedAt) {
 
     static final Incident NONE = new Incident(Status.RESOLVED, "", 0, Instant.EPOCH);
+
+    /** The hub also applies this check to a state that an operator has edited. */
+    public Incident {
+        Assert.isTrue(status != null && cause != null && checkedAt != null && escalations >= 0,
+                "An incident needs status, cause and checkedAt, and escalations must not be negative");
+    }
 
     /** The stages of an incident. */
     public enum Status {

@@ -3,9 +3,14 @@ package io.processhub.sample.incident;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildProgress;
@@ -41,6 +46,34 @@ public final class Incidents {
         this.hub.send(IncidentApi.class, idOf(monitor), (incident) -> incident.report(checkedAt, failure));
     }
 
+    /**
+     * Report a continuing failure if no incident is in progress, for example because an
+     * operator has deleted it. The name keeps such messages from piling up.
+     */
+    public void reopen(String monitor, Instant checkedAt, String failure) {
+        if (find(monitor).orElse(Incident.NONE).status() == Incident.Status.RESOLVED) {
+            this.hub.send(HubMessage
+                .toEntity(IncidentApi.class, idOf(monitor), (incident) -> incident.report(checkedAt, failure))
+                .named("reopen"));
+        }
+    }
+
+    /**
+     * Resolve the incident, even one that is about to open, unless its monitor exists.
+     */
+    public void resolveIfRemoved(String monitor) {
+        if (this.hub.find(monitor).isEmpty()) {
+            report(monitor, Instant.now(), null);
+        }
+    }
+
+    /** End the retest, the snooze and the incident of a monitor that was removed. */
+    public void close(String monitor) {
+        cancelRetest(monitor);
+        endSnoozes(List.of(monitor));
+        find(monitor).ifPresent((_) -> resolveIfRemoved(monitor));
+    }
+
     public boolean acknowledge(String monitor) {
         return this.hub.entity(IncidentApi.class, idOf(monitor)).acknowledge();
     }
@@ -48,6 +81,23 @@ public final class Incidents {
     /** Pause the escalations of one monitor, which are its group of messages. */
     public MessagePause snooze(String monitor, Duration duration) {
         return this.hub.pauseMessages(MessageSelector.ofGroup(idOf(monitor)), duration);
+    }
+
+    /** Return when the snoozes of those monitors end that have one. */
+    public Map<String, Instant> snoozes(List<String> monitors) {
+        Map<String, String> byGroup = monitors.stream().collect(Collectors.toMap(Incidents::idOf, (id) -> id));
+        Map<String, Instant> ends = new HashMap<>();
+        for (MessagePause pause : this.hub.messagePauses()) {
+            String monitor = byGroup.get(pause.messages().group());
+            if (monitor != null && pause.until() != null) {
+                ends.merge(monitor, pause.until(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+            }
+        }
+        return ends;
+    }
+
+    public void endSnoozes(List<String> monitors) {
+        snoozes(monitors).keySet().forEach((id) -> this.hub.resumeMessages(MessageSelector.ofGroup(idOf(id))));
     }
 
     /** Read the incident without activating its entity. */

@@ -24,8 +24,6 @@ public final class MonitorBatch {
 
     private static final List<String> COLUMNS = List.of("id", "url", "interval");
 
-    private static final int MAX_REPORTED_ERRORS = 20;
-
     private final Map<ChildKey, String> places = new HashMap<>();
 
     private final List<ChildSpec> specs = new ArrayList<>();
@@ -93,11 +91,8 @@ public final class MonitorBatch {
     }
 
     private List<ChildSpec> specs(String expected) {
-        int wrong = this.problems.size();
-        if (wrong > 0) {
-            String named = String.join("\n", this.problems.subList(0, Math.min(wrong, MAX_REPORTED_ERRORS)));
-            throw new InvalidInputException(
-                    named + ((wrong > MAX_REPORTED_ERRORS) ? "\nand " + (wrong - MAX_REPORTED_ERRORS) + " more" : ""));
+        if (!this.problems.isEmpty()) {
+            throw new InvalidInputException(String.join("\n", this.problems));
         }
         if (this.specs.isEmpty()) {
             throw new InvalidInputException("the request contains no monitors (expected: " + expected + ")");

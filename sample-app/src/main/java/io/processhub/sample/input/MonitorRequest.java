@@ -42,7 +42,7 @@ record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable Strin
         return new ChildSpec(key, spec.type(), args, checkedTags(), Map.of(), null, spec.shutdown(), spec.placement());
     }
 
-    /** Validate an ID. Any text that can be encoded as a URL path segment is accepted. */
+    /** Validate an ID, which must be usable as a URL path segment and as a child ID. */
     private static String checkedId(@Nullable String id) {
         String given = required("id", id);
         if (given.length() > ChildKey.MAX_LENGTH) {
@@ -52,6 +52,9 @@ record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable Strin
         if (given.equals(".") || given.equals("..") || given.chars().anyMatch(Character::isISOControl)) {
             throw new InvalidInputException("id: " + shortened(given.replaceAll("\\p{Cntrl}", "?"))
                     + " (expected: a single line of text other than . or ..)");
+        }
+        if (given.startsWith("@entity/") || given.startsWith("@schedule/")) {
+            throw new InvalidInputException("id: " + shortened(given) + " (the hub reserves @entity/ and @schedule/)");
         }
         return given;
     }

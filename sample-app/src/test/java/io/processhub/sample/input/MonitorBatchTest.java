@@ -100,7 +100,7 @@ class MonitorBatchTest {
     }
 
     @Test
-    void invalidLinesAreListedUpToALimit() {
+    void allInvalidLinesAreListed() {
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> csv("""
                 a,http://a.example,1s
                 b,a.example,1s
@@ -116,8 +116,15 @@ class MonitorBatchTest {
                             line 6: id: a is already used by line 2. Choose a unique id.""");
         String many = IntStream.range(0, 1000).mapToObj((i) -> "m" + i + ",x,1s\n").collect(Collectors.joining());
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> csv(many))
-            .withMessageContaining("line 21: url: x")
-            .withMessageEndingWith("\nand 980 more");
+            .satisfies((ex) -> assertThat(ex.getMessage()).hasLineCount(1000).contains("line 1001: url: x"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "@schedule/x", "@entity/incident/x", "@entity//x" })
+    void idThatTheHubReservesMakesItsLineInvalid(String id) {
+        assertThatExceptionOfType(InvalidInputException.class)
+            .isThrownBy(() -> csv("@handle,http://a.example,1s\n" + id + ",http://a.example,1s\n"))
+            .withMessageStartingWith("line 3: id: " + id);
     }
 
     @Test
