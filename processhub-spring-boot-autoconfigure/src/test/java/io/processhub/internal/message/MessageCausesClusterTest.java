@@ -170,11 +170,11 @@ class MessageCausesClusterTest {
 
     @Test
     void pausedAndDelayedMessagesAreExplainedAndTheirDiscardsAreReported() {
-        this.hub.pauseMessages(MessageSelector.ofGroup("paused"));
         String delayed = this.hub.send(message("idle", "").inGroup("paused").at(Instant.now().plusSeconds(3600)));
         awaitCause(delayed, "TIME");
-        // The members have read the pause by the time that this message is due.
-        String paused = this.hub.send(message("idle", "").inGroup("paused").at(Instant.now().plusSeconds(1)));
+        this.hub.pauseMessages(MessageSelector.ofGroup("paused"));
+        assertThat(awaitCause(delayed, "PAUSE").hasNonNull("nextAttemptAt")).isFalse();
+        String paused = this.hub.send(message("idle", "").inGroup("paused"));
         assertThat(awaitCause(paused, "PAUSE").path("pause").path("group").asString()).isEqualTo("paused");
 
         this.members.getFirst().post(HUB + "/discard-messages", "{\"group\":\"paused\"}");
