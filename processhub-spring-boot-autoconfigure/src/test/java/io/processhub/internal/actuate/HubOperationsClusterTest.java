@@ -144,7 +144,7 @@ class HubOperationsClusterTest {
                     400 | stop               | {}                 | id: not set (expected: the ID of a child)
                     400 | pause              | {}                 | id, tag, type: 0 are set (expected: exactly one)
                     400 | resume             | {"id": "a", "tag": "fx"} | id, tag, type: 2 are set (expected: exactly one)
-                    400 | pause              | {"tags": "fx"}     | tags: unknown parameter (expected: id, tag, type)
+                    400 | pause              | {"tags": "fx"}     | tags: unknown parameter (expected: dryRun, id, tag, type)
                     404 | pause              | {"id": "nobody"}   | there is no child 'nobody'
                     404 | pause              | {"tag": "none"}    | no child has the tag 'none'
                     404 | resume             | {"type": "none"}   | no child has the type 'none'

@@ -96,7 +96,7 @@ class RowChangeTest {
     void replicasMoveOneByOne() {
         here(A, B, C);
         assertThat(moves(row(active(A, 1), passive(B, 2)), row(active(A, 1), passive(C, 3))))
-            .containsExactly(moved(B, C, 3, MoveReason.PLAN));
+            .containsExactly(new ChildMoved(spec(0).key(), B.id(), C.id(), 3, MoveReason.PLAN, false, Role.PASSIVE));
         assertThat(moves(row(active(A, 1), active(B, 2)), row(active(B, 2), active(C, 3))))
             .containsExactly(moved(A, C, 3, MoveReason.PLAN));
     }
