@@ -82,6 +82,8 @@ class MonitorPageTest extends OneMemberTest {
         page.activate("Remove m11");
         page.press("Escape");
         page.doubleClick("[aria-label=\"Pause m11\"]", () -> page.awaitText("#monitors li .state", "paused"));
+        page.activate("Pause m12");
+        page.awaitCount("#monitors .state[data-kind=paused]", 2);
         assertThat(page.requests()).extracting(URI::getPath).doesNotContain("/monitors/m11/resume");
         assertThat(ids()).hasSize(19);
     }
