@@ -504,3 +504,21 @@ tests:
           - {labels: '{alertname="ProcessHubChildrenFailing", namespace="live", hub="default"}', value: 1}
       - expr: count by (alertname, namespace, hub) (ALERTS{alertstate="firing"})
         eval_time: 15m
+  - name: one source fails, one has an invalid row, one is empty, and one has removed a few children
+    interval: 1m
+    input_series:
+      - {series: 'processhub_source_failures{job="feeds", hub="default", instance="a", source="failing"}', values: '0+2x10'}
+      - {series: 'processhub_source_failures{job="feeds", hub="default", instance="drained", source="failing"}', values: 'NaN NaN NaN NaN NaN NaN NaN NaN NaN'}
+      - {series: 'processhub_source_failures{job="feeds", hub="default", instance="a", source="normal"}', values: '0 1 0 1 2 0+0x5'}
+      - {series: 'processhub_source_rejected{job="feeds", hub="default", instance="a", source="invalid"}', values: '1+0x10'}
+      - {series: 'processhub_source_kept{job="feeds", hub="default", instance="a", source="empty"}', values: '30+0x10'}
+      - {series: 'processhub_source_returned{job="feeds", hub="default", instance="a", source="empty"}', values: '0+0x10'}
+      - {series: 'processhub_source_kept{job="feeds", hub="default", instance="a", source="normal"}', values: '2+0x10'}
+      - {series: 'processhub_source_returned{job="feeds", hub="default", instance="a", source="normal"}', values: '28+0x10'}
+    promql_expr_test:
+      - expr: count by (alertname, source) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubSourceFailing", source="failing"}', value: 1}
+          - {labels: '{alertname="ProcessHubSourceRowsRejected", source="invalid"}', value: 1}
+          - {labels: '{alertname="ProcessHubSourceOmitsChildren", source="empty"}', value: 1}

@@ -91,6 +91,31 @@ groups:
           summary: "Children of hub {{ $labels.hub }} have kept failing for 5 minutes, or have a parked standby."
           description: >-
             The dashboard's overview and the health detail "failing" list them. See docs/guides/supervision.md#conditions-of-a-child
+      - alert: ProcessHubSourceFailing
+        expr: max by (namespace, job, hub, source) (processhub_source_failures > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Every poll of source {{ $labels.source }} has failed for 5 minutes, so its children are not updated."
+          description: >-
+            The health detail "sources" has the error. See docs/guides/sources.md
+      - alert: ProcessHubSourceRowsRejected
+        expr: max by (namespace, job, hub, source) (processhub_source_rejected > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} rows of source {{ $labels.source }} are rejected."
+          description: >-
+            The health detail "sources" names them. See docs/guides/sources.md
+      - alert: ProcessHubSourceOmitsChildren
+        # A few paused children are normal, because each removed one is kept for processhub.sources.keep-removed.
+        expr: max by (namespace, job, hub, source) (processhub_source_kept > processhub_source_returned)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Source {{ $labels.source }} omits most of its children. {{ $value }} are paused, and will be deleted."
+          description: >-
+            Restore the rows, or stop the children if they are meant to end. See docs/guides/sources.md#removing-children
       - alert: ProcessHubChildParked
         expr: sum by (namespace, job, hub, type) (processhub_children{state="failed"}) > 0
         labels: {severity: warning}

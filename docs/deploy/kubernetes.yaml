@@ -32,6 +32,7 @@ kind: Deployment
 metadata: {name: feeds}
 spec:
   replicas: 3
+  progressDeadlineSeconds: 600      # then a halted release counts as failed; end it with kubectl rollout undo
   strategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}   # a broken release stops at its first member
   selector:

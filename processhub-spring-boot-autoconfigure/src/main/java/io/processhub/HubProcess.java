@@ -162,9 +162,10 @@ public @interface HubProcess {
     /**
      * How long an active replica may go without a {@linkplain ChildContext#heartbeat()
      * heartbeat}, for example {@code "30s"}. The time counts from its start, its
-     * promotion or its last heartbeat, excluding JVM pauses, loading its state, and time
-     * in which children are suspended. On a timeout, the hub logs the child's stack trace
-     * and interrupts it, which counts as a failure.
+     * promotion or its last heartbeat, excluding JVM pauses, customizers, the hub's own
+     * reads and writes, and time in which children are suspended or no carrier thread is
+     * free. On a timeout, the hub logs the child's stack trace and interrupts it, which
+     * counts as a failure.
      * <p>
      * Property placeholders are resolved. An entity type cannot have this timeout.
      * @return the timeout, or an empty string if the child sends no heartbeats

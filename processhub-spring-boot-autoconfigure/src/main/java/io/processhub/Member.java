@@ -38,7 +38,14 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
         DRAINING,
 
         /** The member keeps its children but accepts no new ones. */
-        CORDONED
+        CORDONED,
+
+        /**
+         * The member has yet to show that it can do the work of the others. It borrows a
+         * few children, and receives others only if no member that is {@link #UP} can run
+         * them.
+         */
+        UNPROVEN
 
     }
 
@@ -178,6 +185,14 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
      */
     public boolean isUp() {
         return this.status == Status.UP;
+    }
+
+    /**
+     * Return whether this member has yet to show that it works.
+     * @return {@code true} if the status is {@link Status#UNPROVEN}
+     */
+    public boolean isUnproven() {
+        return this.status == Status.UNPROVEN;
     }
 
     /**

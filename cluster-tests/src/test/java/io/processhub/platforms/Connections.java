@@ -8,6 +8,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
@@ -29,19 +30,30 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @EnableAutoConfiguration
 @Import({ Connections.Throwing.class, Connections.ThrowingPair.class, Connections.Hanging.class,
-        Connections.HangingPair.class, Connections.Unaffected.class, Connections.Api.class, Feeds.Counter.class,
-        Feeds.Api.class })
+        Connections.HangingPair.class, Connections.Unaffected.class, Connections.Leader.class, Connections.Api.class,
+        Feeds.Counter.class, Feeds.Api.class })
 public class Connections {
 
     static final List<String> TYPES = List.of("throwing", "throwing-pair", "hanging", "hanging-pair", "unaffected");
 
     static final int PER_TYPE = 18;
 
+    /** The only child of its type, which throws in the broken release. */
+    static final String LEADER = "leader.0";
+
     /** A unique token for each open connection, by the ID of its child. */
     private static final Map<String, String> OPEN = new ConcurrentHashMap<>();
 
     public static void main(String[] args) {
         SpringApplication.run(Connections.class, args);
+    }
+
+    /** Return the IDs of some children of each type, and the leader with the first. */
+    static List<String> ids(int from, int to) {
+        return Stream
+            .concat(TYPES.stream().flatMap((type) -> IntStream.range(from, to).mapToObj((i) -> type + "." + i)),
+                    Stream.of(LEADER).filter((_) -> from == 0))
+            .toList();
     }
 
     abstract static class Connection implements ChildProcess<Void> {
@@ -80,6 +92,11 @@ public class Connections {
         void connectInBrokenRelease() throws IOException {
             throw new IOException("Unknown protocol");
         }
+
+    }
+
+    @HubProcess("leader")
+    static class Leader extends Throwing {
 
     }
 
@@ -123,12 +140,11 @@ public class Connections {
 
         /** Start the children. Those of a "pair" type have a standby. */
         @GetMapping("/connect")
-        void connect() {
+        void connect(int from, int to) {
             this.hub
-                .startAll(TYPES.stream()
-                    .flatMap((type) -> IntStream.range(0, PER_TYPE)
-                        .mapToObj((i) -> ChildSpec.of(type + "." + i, type, null)
-                            .replicas(type.endsWith("pair") ? 2 : 1)))
+                .startAll(ids(from, to).stream()
+                    .map((id) -> ChildSpec.of(id, id.substring(0, id.indexOf('.')), null)
+                        .replicas(id.contains("pair") ? 2 : 1))
                     .toList())
                 .join()
                 .orThrow();

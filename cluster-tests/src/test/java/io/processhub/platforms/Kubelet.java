@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +28,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.sample.Net;
 import io.processhub.support.TestJvm;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -171,6 +173,8 @@ final class Kubelet implements AutoCloseable {
 
         private volatile boolean ended;
 
+        private volatile @Nullable TestJvm process;
+
         private Pod(ObjectNode object, int host) {
             this.object = object;
             this.container = object.at("/spec/containers/0");
@@ -184,6 +188,12 @@ final class Kubelet implements AutoCloseable {
 
         String image() {
             return this.container.path("image").asString();
+        }
+
+        /** Kill the JVM and delete the pod, as the loss of its node does. */
+        void kill() throws IOException, InterruptedException {
+            TestJvm.kill(List.of(Objects.requireNonNull(this.process)));
+            request("DELETE", "/" + name(), "");
         }
 
         boolean isDeleted() {
@@ -215,6 +225,7 @@ final class Kubelet implements AutoCloseable {
             TestJvm jvm = Kubelet.this.hosts.start(this.host, Kubelet.this.main,
                     Kubelet.this.kubernetes.launcher(Kubelet.this.namespace, this.object), properties);
             Kubelet.this.jvms.add(jvm);
+            this.process = jvm;
             awaitStartup(jvm);
             inBackground(this::probeLiveness);
             probeReadiness();

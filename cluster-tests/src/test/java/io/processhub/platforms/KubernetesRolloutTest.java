@@ -1,12 +1,17 @@
 package io.processhub.platforms;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 import io.processhub.platforms.Kubelet.Pod;
 import io.processhub.support.PostgresServer;
@@ -40,6 +45,8 @@ class KubernetesRolloutTest {
 
     private static final int ENTITIES = 20;
 
+    private static final int ADDED = 6;
+
     private static Hosts hosts;
 
     private static ControlPlane kubernetes;
@@ -54,6 +61,8 @@ class KubernetesRolloutTest {
     private String workload;
 
     private int calls;
+
+    private int perType = Connections.PER_TYPE;
 
     @BeforeAll
     static void startControlPlane(@TempDir Path directory) throws Exception {
@@ -78,23 +87,30 @@ class KubernetesRolloutTest {
     }
 
     @Test
-    void deploymentKeepsItsOldMembersAndLosesAtMostThreeChildrenOfEachType() throws Exception {
+    void childrenKeepWorkingWhileAReleaseIsHaltedAndChildrenAreAddedAndAMemberIsKilled() throws Exception {
         List<Pod> old = deployWithDatabase("versions", true);
-        Map<String, String> before = connections(old);
-
         Pod broken = rollOutBrokenRelease();
+        Pod victim = old.stream()
+            .filter((pod) -> connections(List.of(pod)).containsKey(Connections.LEADER))
+            .findFirst()
+            .orElse(old.getFirst());
+        Pod survivor = old.stream().filter((pod) -> !pod.equals(victim)).findFirst().orElseThrow();
+        Availability availability = new Availability();
 
-        assertThat(old).noneMatch(Pod::isDeleted);
-        Map<String, String> after = connections(this.kubelet.pods());
-        Map<String, Long> interrupted = before.keySet()
-            .stream()
-            .filter((id) -> !before.get(id).equals(after.get(id)))
-            .collect(Collectors.groupingBy((id) -> id.substring(0, id.indexOf('.')), TreeMap::new,
-                    Collectors.counting()));
-        System.out.println("Connections that the broken release has interrupted: " + interrupted);
-        assertThat(interrupted).containsOnlyKeys(Connections.TYPES)
-            .allSatisfy((_, count) -> assertThat(count).isLessThanOrEqualTo(3));
-        assertThat(undo(broken)).containsExactlyInAnyOrderElementsOf(old);
+        availability.sample(Connections.ids(0, Connections.PER_TYPE), Duration.ofMinutes(1));
+        hosts.get(survivor.host, "/connect?from=" + Connections.PER_TYPE + "&to=" + (Connections.PER_TYPE + ADDED));
+        this.perType += ADDED;
+        availability.sample(Connections.ids(0, this.perType), Duration.ofMinutes(1));
+        victim.kill();
+        availability.sample(Connections.ids(0, this.perType), Duration.ofMinutes(3));
+
+        Map<String, Double> worst = availability.worstShareByType();
+        System.out.println("Share of the time in which the worst child of each type worked: " + worst);
+        assertThat(worst).containsKeys("leader", "throwing", "throwing-pair", "unaffected")
+            .allSatisfy(
+                    (type, share) -> assertThat(share).as(type).isGreaterThan(type.startsWith("hanging") ? 0.8 : 0.9));
+        assertThat(broken.wasEverReady).isFalse();
+        assertThat(undo(broken)).contains(survivor);
     }
 
     @Test
@@ -134,7 +150,7 @@ class KubernetesRolloutTest {
                         "test.broken=" + image.equals(BROKEN_IMAGE), "spring.autoconfigure.exclude=" + excluded));
         List<Pod> pods = awaitRollout();
         hosts.awaitCluster("/readyz", pods.stream().map((pod) -> pod.host).toArray(Integer[]::new));
-        hosts.get(pods.getFirst().host, "/connect");
+        hosts.get(pods.getFirst().host, "/connect?from=0&to=" + this.perType);
         awaitAllConnections(pods);
         callEntities();
         return pods;
@@ -148,10 +164,9 @@ class KubernetesRolloutTest {
         callEntities();
         eventually().untilAsserted(() -> {
             String reason = reason(broken);
-            assertThat(reason).doesNotContain("unaffected");
             assertThat(Connections.TYPES).filteredOn((type) -> !type.equals("unaffected"))
-                .allSatisfy((type) -> assertThat(reason)
-                    .containsPattern("type '" + type + "'[^;]* [1-9]\\d* of the \\d+ here are parked or keep failing"));
+                .allSatisfy((type) -> assertThat(reason).containsPattern(
+                        "type '" + type + "' has not worked[^']* Child '" + type + "[^']*' failed in its trial"));
         });
         // A child that keeps failing would now pass its role on, or be relocated.
         int probes = broken.readinessProbes.get();
@@ -181,8 +196,8 @@ class KubernetesRolloutTest {
     }
 
     private void awaitAllConnections(List<Pod> pods) {
-        eventually().untilAsserted(
-                () -> assertThat(connections(pods)).hasSize(Connections.TYPES.size() * Connections.PER_TYPE));
+        eventually()
+            .untilAsserted(() -> assertThat(connections(pods)).containsOnlyKeys(Connections.ids(0, this.perType)));
     }
 
     private void callEntities() {
@@ -206,6 +221,44 @@ class KubernetesRolloutTest {
         pods.forEach((pod) -> hosts.get(pod.host, "/connections")
             .forEachEntry((id, token) -> all.put(id, token.asString())));
         return all;
+    }
+
+    /** Samples which connections are open on any pod that responds. */
+    private final class Availability {
+
+        private final Map<String, List<Boolean>> samples = new HashMap<>();
+
+        void sample(List<String> ids, Duration time) {
+            await().pollInterval(Duration.ofMillis(500)).during(time).atMost(time.multipliedBy(2)).until(() -> {
+                Set<String> open = new HashSet<>();
+                KubernetesRolloutTest.this.kubelet.pods().forEach((pod) -> open.addAll(openOn(pod)));
+                ids.forEach((id) -> this.samples.computeIfAbsent(id, (_) -> new ArrayList<>()).add(open.contains(id)));
+                return true;
+            });
+        }
+
+        private static Collection<String> openOn(Pod pod) {
+            try {
+                return JsonMapper.shared()
+                    .readTree(pod.get("http", "/connections", Duration.ofSeconds(5)).body())
+                    .propertyNames();
+            }
+            catch (IOException ex) {
+                // The pod has been killed, or is starting.
+                return List.of();
+            }
+            catch (InterruptedException ex) {
+                throw new IllegalStateException(ex);
+            }
+        }
+
+        Map<String, Double> worstShareByType() {
+            Map<String, Double> worst = new TreeMap<>();
+            this.samples.forEach((id, open) -> worst.merge(id.substring(0, id.indexOf('.')),
+                    (double) Collections.frequency(open, true) / open.size(), Math::min));
+            return worst;
+        }
+
     }
 
     private static String reason(Pod pod) throws Exception {

@@ -11,17 +11,16 @@ import io.processhub.internal.runtime.TlsStatus;
 import io.processhub.internal.schedule.HubSchedules;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.boot.health.contributor.HealthIndicator;
-import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 
 /**
@@ -39,32 +38,33 @@ public final class HubHealthAutoConfiguration {
     @ConditionalOnEnabledHealthIndicator("processhub")
     @ConditionalOnMissingBean(name = "processHubHealthContributor")
     CompositeHealthContributor processHubHealthContributor(ObjectProvider<HubParts> hubs,
-            HubHealthProperties properties, ObjectProvider<TlsStatus> tls, ObjectProvider<HubSchedules> schedules,
-            ObjectProvider<HealthEndpointGroups> groups) {
+            HubHealthProperties properties, ObjectProvider<TlsStatus> tls, ObjectProvider<HubSchedules> schedules) {
         Map<String, HubHealthIndicator> entries = new LinkedHashMap<>();
         hubs.orderedStream()
             .forEach((parts) -> entries.put(entry(parts.configSummary().hubId()),
                     new HubHealthIndicator(parts.hub(), parts.lifecycle(), parts.hub()::carrierBlockers,
-                            () -> details(parts, schedules), properties.failingShare(),
-                            () -> isInReadinessGroup(groups, parts), tls.getIfAvailable())));
+                            () -> details(parts, schedules), properties.failingShare(), tls.getIfAvailable())));
         return CompositeHealthContributor.fromMap(entries);
     }
 
-    /** Begin the probation without waiting for the first readiness probe. */
+    /**
+     * Require the proof before the hubs start, so that they receive no children first.
+     */
     @Bean
-    ApplicationListener<ApplicationReadyEvent> processHubProbationListener(
-            ObjectProvider<CompositeHealthContributor> contributors) {
-        return (_) -> contributors.stream().flatMap(CompositeHealthContributor::stream).forEach((entry) -> {
-            if (entry.contributor() instanceof HubHealthIndicator indicator) {
-                indicator.beginProbation();
+    SmartInitializingSingleton processHubProbationInitializer(ObjectProvider<CompositeHealthContributor> contributors,
+            ObjectProvider<HealthEndpointGroups> groups) {
+        return () -> contributors.stream().flatMap(CompositeHealthContributor::stream).forEach((entry) -> {
+            if (entry.contributor() instanceof HubHealthIndicator indicator
+                    && isInReadinessGroup(groups, entry.name())) {
+                indicator.requireProof();
             }
         });
     }
 
-    private static boolean isInReadinessGroup(ObjectProvider<HealthEndpointGroups> groups, HubParts parts) {
+    private static boolean isInReadinessGroup(ObjectProvider<HealthEndpointGroups> groups, String entry) {
         return groups.stream()
             .flatMap((all) -> Stream.ofNullable(all.get("readiness")))
-            .anyMatch((group) -> group.isMember("processHub/" + entry(parts.configSummary().hubId())));
+            .anyMatch((group) -> group.isMember("processHub/" + entry));
     }
 
     /**

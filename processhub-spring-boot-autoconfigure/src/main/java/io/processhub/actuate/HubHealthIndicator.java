@@ -4,8 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -29,21 +27,16 @@ import org.springframework.context.Lifecycle;
  * {@link HealthIndicator} for a hub on this member. The status is:
  * <ul>
  * <li>{@code UP} while this member may run children.</li>
- * <li>{@code OUT_OF_SERVICE} while this member has no quorum, has an unproven child type
- * (see below), its TLS settings keep it out of the cluster, or the hub is not
- * running.</li>
+ * <li>{@code OUT_OF_SERVICE} while this member has no quorum, has not proved itself (see
+ * below), its TLS settings keep it out of the cluster, or the hub is not running.</li>
  * <li>{@code DOWN} if the hub has lost its cluster while the application is still
  * running. The application must then be restarted.</li>
  * </ul>
  * <p>
- * A child type is <em>unproven</em> if it was working on another member when this one
- * joined, and has not worked here. A child has worked once it has completed, or has sent
- * a heartbeat and run for a second. Without heartbeats, it must be active for 10 seconds.
- * <p>
- * In the readiness group, the member requests children of each unproven type, except
- * temporary ones or while moves are paused. It is out of service while it has or awaits
- * one. Outside that group, it is out of service only while {@code failing-share} of the
- * type's active replicas here are parked or keep failing.
+ * In the readiness group, a joining member is out of service while it is
+ * {@linkplain io.processhub.Member.Status#UNPROVEN unproven}. Outside that group, it is
+ * out of service while {@code failing-share} of a type's active replicas here are parked
+ * or keep failing, if the type was working elsewhere and has never worked here.
  * <p>
  * Under the {@code database} strategy, a member is also {@code OUT_OF_SERVICE} if it has
  * neither received the votes of all voters nor committed to the database for half of
@@ -72,10 +65,8 @@ public final class HubHealthIndicator implements HealthIndicator {
 
     private final double failingShare;
 
-    private final BooleanSupplier inReadinessGroup;
-
-    /** Outlasts a restart of the hub, which joins the cluster as a new member. */
-    private volatile boolean proven;
+    /** Whether the member has to prove itself, because its readiness includes the hub. */
+    private volatile boolean needsProof;
 
     private final @Nullable TlsStatus tls;
 
@@ -89,13 +80,11 @@ public final class HubHealthIndicator implements HealthIndicator {
      * @param moreDetails supplies details that do not affect the status
      * @param failingShare the fraction of an unproven type's children that must fail, or
      * 0 to ignore such types
-     * @param inReadinessGroup tests whether the readiness of this member includes the hub
      * @param tls the state of TLS between members, or {@code null} if it is unknown
      */
     HubHealthIndicator(LocalHub hub, Lifecycle lifecycle, Supplier<Map<ChildKey, String>> computing,
-            Supplier<Map<String, Object>> moreDetails, double failingShare, BooleanSupplier inReadinessGroup,
-            @Nullable TlsStatus tls) {
-        this.inReadinessGroup = inReadinessGroup;
+            Supplier<Map<String, Object>> moreDetails, double failingShare, @Nullable TlsStatus tls) {
+
         this.hub = hub;
         this.lifecycle = lifecycle;
         this.computing = computing;
@@ -204,26 +193,21 @@ public final class HubHealthIndicator implements HealthIndicator {
                 + " only if the missing voters are permanently down; it does not lower a static quorum-size.";
     }
 
-    /**
-     * Fetch children that show whether this member works, if its readiness needs that.
-     */
-    boolean beginProbation() {
-        boolean waits = this.failingShare > 0 && this.inReadinessGroup.getAsBoolean();
-        if (waits && !this.proven) {
-            this.hub.beginProbation();
+    /** Make the member prove itself, because its readiness depends on this indicator. */
+    void requireProof() {
+        if (this.failingShare > 0) {
+            this.needsProof = true;
+            this.hub.requireProof();
         }
-        return waits;
     }
 
-    private Optional<String> unproven(UnhealthyChildren unhealthy) {
-        boolean waits = beginProbation();
-        Set<String> types = this.hub.unprovenTypes();
-        if (types == null) {
-            return Optional.of("this member is still checking which child types work elsewhere").filter((_) -> waits);
+    private Optional<String> objection(UnhealthyChildren unhealthy) {
+        if (this.needsProof) {
+            return Optional.ofNullable(this.hub.probationObjection());
         }
-        this.proven = types.isEmpty();
-        return types.stream()
-            .flatMap((type) -> Stream.ofNullable(unhealthy.objection(type, this.failingShare, waits)))
+        return this.hub.untriedTypes()
+            .stream()
+            .flatMap((type) -> Stream.ofNullable(unhealthy.objection(type, this.failingShare)))
             .reduce((one, other) -> one + "; " + other);
     }
 
@@ -239,8 +223,8 @@ public final class HubHealthIndicator implements HealthIndicator {
                         "this member's children are suspended, because it has neither the votes of all members nor"
                                 + " a recent commit in the database. Check that it reaches the primary server, and that commits complete in time.");
         }
-        else if (this.failingShare > 0 && !this.proven) {
-            health = unproven(unhealthy).map((reason) -> Health.outOfService().withDetail(REASON, reason))
+        else if (this.failingShare > 0) {
+            health = objection(unhealthy).map((reason) -> Health.outOfService().withDetail(REASON, reason))
                 .orElse(health);
         }
         if (quorum.required() == 0) {

@@ -3,7 +3,6 @@ package io.processhub.internal;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +22,14 @@ public final class Succession {
     }
 
     /**
-     * Return the members that accept children. A member whose successor has joined keeps
-     * its children but receives no new ones.
+     * Return the members that accept children, including the unproven ones. A member
+     * whose successor has proved itself keeps its children but receives no new ones.
      * @param members all members, oldest first
      * @return the members that accept children, oldest first
      */
     public static List<Member> taking(List<Member> members) {
         if (members.stream().map((member) -> member.application().version()).distinct().limit(2).count() < 2) {
-            return members.stream().filter(Member::isUp).toList();
+            return members.stream().filter((member) -> member.isUp() || member.isUnproven()).toList();
         }
         List<Member> placed = members;
         for (Member member : members) {
@@ -40,7 +39,7 @@ public final class Succession {
         }
         List<Member> taking = new ArrayList<>(placed.size());
         for (Member member : placed) {
-            if (member.isUp() && successor(member, placed) == null) {
+            if (member.isUnproven() || member.isUp() && successor(member, placed) == null) {
                 taking.add(member);
             }
         }
@@ -89,7 +88,7 @@ public final class Succession {
     public static String placeOf(Member self, List<Member> members) {
         List<Member> taking = taking(members);
         int own = taking.stream().map(Member::id).toList().indexOf(self.id());
-        if (own < 0) {
+        if (own < 0 || self.isUnproven()) {
             return self.place();
         }
         String place = taking.get(own).place();
@@ -106,7 +105,7 @@ public final class Succession {
      */
     public static String firstPlaceOf(Member self, List<Member> members) {
         List<Member> others = members.stream()
-            .filter((member) -> !member.id().equals(self.id()) && !member.isLeaving())
+            .filter((member) -> !member.id().equals(self.id()) && !member.isLeaving() && !member.isUnproven())
             .toList();
         for (Member other : others) {
             boolean replaced = other.application().isOutdatedBy(self.application());

@@ -455,9 +455,9 @@ public final class ChildTestKit implements AutoCloseable {
      */
     public ChildTestKit start() {
         requireNew();
-        StandaloneChildRunner started = new StandaloneChildRunner(this.spec,
-                (this.type != null && !ChildProcess.class.isAssignableFrom(this.type)) ? beanWithoutRun(this.type)
-                        : beanWithRun(),
+        StandaloneChildRunner started = new StandaloneChildRunner(
+                this.spec, (this.type != null && !ChildProcess.class.isAssignableFrom(this.type))
+                        ? beanWithoutRun(this.type) : beanWithRun(),
                 this.role, this.state, this.alarm, this.modules, this.clock);
         this.running = started;
         // Wait for the exit reason, not only for run() to return: a stop before the

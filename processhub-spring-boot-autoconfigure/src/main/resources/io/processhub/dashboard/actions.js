@@ -270,7 +270,7 @@ const loadPlan = (context, member) => read(context.hub, "plan", { limit: 1, ...(
 
 /** The plan counts only active entities, and does not tell them from other children. */
 const effectOnEntities = ({ members, entityTypes }, leaving) => entityTypes.length > 0
-  && (members.some(({ id, status }) => id !== leaving.id && status === "UP") ? "Idle entities start on another member when they are next used."
+  && (members.some(({ id, status }) => id !== leaving.id && ["UP", "UNPROVEN"].includes(status)) ? "Idle entities start on another member when they are next used."
     : "The member's entities are unavailable until another member accepts children.");
 
 /** Describe what stops if a member leaves. */

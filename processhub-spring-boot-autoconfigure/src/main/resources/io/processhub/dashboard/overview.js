@@ -75,7 +75,7 @@ function memberTable(context) {
     ["Status", (member) => statePill(member.status)],
     ["Children", (member) => h("a", { class: `load ${color(member.id)}`, href: href("children", { member: address(member.id) }), "aria-label": `${children(member.active)} on ${member.name}` },
       number(member.active), h("span", { class: "meter" }, h("span", { style: `width: ${(100 * member.active) / most}%` })))],
-    ["Actions", (member) => ["UP", "CORDONED"].includes(member.status)
+    ["Actions", (member) => ["UP", "UNPROVEN", "CORDONED"].includes(member.status)
       && h("div", { class: "buttons" }, preview(context, member), cordonOrUncordon(context, member), drain(context, member)), "actions"],
   ], summary.members, (member) => member.id);
 }

@@ -27,7 +27,8 @@ record Leader(JmsListenerEndpointRegistry registry) implements ChildProcess<Void
         finally {
             // On a new thread, so that no interrupt cuts the stop short.
             CompletableFuture<Void> stopped = new CompletableFuture<>();
-            CompletableFuture.runAsync(() -> listener.stop(() -> stopped.complete(null)), Thread::startVirtualThread).join();
+            CompletableFuture.runAsync(() -> listener.stop(() -> stopped.complete(null)), Thread::startVirtualThread)
+                .join();
             stopped.join();
         }
     }

@@ -96,12 +96,14 @@ class LeaderClusterTest {
         first.bean(Orders.class).processed = processed;
         awaitOrderOn(first);
 
-        // The shutdown occupies the common pool on two cores, which must not delay the stop.
+        // The shutdown occupies the common pool on two cores, which must not delay the
+        // stop.
         CompletableFuture<Void> move = shutdown ? CompletableFuture.runAsync(() -> this.cluster.leave(first))
                 : this.cluster.hub().move("leader", next.hub().localMember().id());
         try {
             await().until(() -> !stopping.isRunning());
-            await().during(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(container(next).isRunning()).isFalse());
+            await().during(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(container(next).isRunning()).isFalse());
         }
         finally {
             processed.complete(null);

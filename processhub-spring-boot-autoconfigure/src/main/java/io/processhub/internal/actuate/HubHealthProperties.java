@@ -8,8 +8,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param failingShare Fraction of a type's children on this member that must be parked or
  * keep failing for the member to be out of service, if the type was working on another
- * member and has never worked here. In the readiness group, the member is out of service
- * until such a type has worked. Use 0 to disable both checks.
+ * member and has never worked here. In the readiness group, a new member instead has to
+ * prove itself with borrowed children. Use 0 to disable both checks.
  */
 @ConfigurationProperties("management.health.processhub")
 public record HubHealthProperties(@DefaultValue("1") double failingShare) {

@@ -101,8 +101,9 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         add(warnings, "The database holds a long snapshot", hub.messages().snapshotProblem().orElse(null));
         hub.messages().pauses().describe(MAX_BLOCKED).forEach((pause) -> add(warnings, "Messages are paused", pause));
         add(warnings, "The last request to the arbiter database failed", vitals.arbiterFailure());
+        add(warnings, "This member has not proved itself", hub.probationObjection());
         hub.sourceProblems()
-            .forEach((source, problem) -> add(warnings, "Child source " + source + " has a problem", problem));
+            .forEach((source, problem) -> add(warnings, "Child source " + source + " needs attention", problem));
         for (Message.Stalls report : hub.stalls()) {
             String member = report.member().address();
             report.stalled()

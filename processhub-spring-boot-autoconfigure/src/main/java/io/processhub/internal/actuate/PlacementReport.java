@@ -120,6 +120,9 @@ final class PlacementReport {
             return here + " because " + strategy() + " selects that member as its owner (members accepting children: "
                     + this.members.stream().filter(Member::isUp).count() + ")";
         }
+        if (member.isUnproven()) {
+            return here + " because that member has borrowed it to prove itself";
+        }
         if (member.status() == Member.Status.CORDONED) {
             return here + " because that member is cordoned: it keeps its children and receives no new ones";
         }

@@ -100,25 +100,22 @@ public final class UnhealthyChildren {
      * {@code null} if it does not.
      * @param share the fraction of the type's children that must be parked or keep
      * failing
-     * @param waits whether the member is out of service until the type has worked
+     *
      */
-    public @Nullable String objection(String type, double share, boolean waits) {
+    public @Nullable String objection(String type, double share) {
         List<Claim> claims = this.active.getOrDefault(type, List.of());
         // A quarantined child is suspected of crashing another member, not this one.
         long failed = claims.stream()
             .filter((claim) -> claim.condition() == Claim.Condition.FAILING
                     || claim.state() == Claim.State.FAILED && !claim.isQuarantined())
             .count();
-        if (!waits && (failed == 0 || failed < share * claims.size())) {
+        if (failed == 0 || failed < share * claims.size()) {
             return null;
         }
-        String error = claims.stream().map(Claim::error).filter(Objects::nonNull).findFirst().orElse(null);
-        String cause = claims.isEmpty() ? "No such child has moved here yet. The other members log the cause."
-                : (error != null)
-                        ? failed + " of the " + claims.size() + " here are parked or keep failing. Error: " + error
-                        : "A child must send a heartbeat, or run for 10 s if the type has no heartbeatTimeout.";
+        String error = claims.stream().map(Claim::error).filter(Objects::nonNull).findFirst().orElse("");
         return "no child of type '" + type
-                + "' has worked on this member, although the type was working on others when it joined. " + cause;
+                + "' has worked on this member, although the type was working on others when it joined. " + failed
+                + " of the " + claims.size() + " here are parked or keep failing. Error: " + error;
     }
 
     /** Return the health details, which are empty if all children are healthy. */

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -33,6 +34,8 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.runtime.StoreWait;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.RunningClock;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
@@ -329,10 +332,20 @@ public final class ChildThreads {
     public Job heartbeatCheck() {
         RunningClock clock = new RunningClock(Job.TICK.multipliedBy(3));
         AtomicLong lastCheck = new AtomicLong();
+        AtomicBoolean carrierWasFree = new AtomicBoolean(true);
         return Job.every(Job.TICK.multipliedBy(2), "check the heartbeats of children", () -> {
             long now = clock.nanos();
             long elapsed = now - lastCheck.getAndSet(now);
-            this.running.values().forEach((incarnation) -> incarnation.checkHeartbeat(elapsed));
+            if (carrierWasFree.getAndSet(false)) {
+                Threads.virtual("processhub-carrier-free").start(() -> carrierWasFree.set(true));
+                // A stream of quick writes by calls must not hide a main thread that
+                // hangs.
+                Set<ChildKey> waiting = StoreWait.childrenWaitingFor(Job.TICK);
+                this.running.values()
+                    .stream()
+                    .filter((child) -> !waiting.contains(child.key()))
+                    .forEach((child) -> child.checkHeartbeat(elapsed));
+            }
         });
     }
 

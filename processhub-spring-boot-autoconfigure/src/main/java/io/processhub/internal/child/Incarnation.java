@@ -40,6 +40,7 @@ import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.restart.HeartbeatTimer;
+import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.time.Time;
@@ -110,6 +111,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     private volatile long runningSince;
 
     private final @Nullable HeartbeatTimer heartbeats;
+
+    /** Whether the customizers have returned, which starts the heartbeat timer. */
+    private volatile boolean customized;
 
     /** Whether the child has to end because it has sent no heartbeat in time. */
     private volatile boolean silent;
@@ -349,15 +353,16 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     private void onHeartbeat() {
         if (this.heartbeats != null && hasActiveRole() && this.heartbeats.beat(Time.now().toEpochMilli())) {
-            this.host.signal(new CoordinatorInput.FirstHeartbeat(key(), startEpoch(), number()));
+            this.host.signal(new CoordinatorInput.Heartbeat(key(), startEpoch(), number()));
         }
     }
 
     /** Count the time since the last check, unless the child could not work in it. */
     void checkHeartbeat(long nanos) {
-        if (this.heartbeats != null && !this.silent && hasActiveRole() && thread().getState() != Thread.State.NEW
-                && this.executionState.phase() == ExecutionState.Phase.RUNNING && !this.executionState.mayBeFenced()
-                && !this.work.holdsSections() && !this.acting.loader().isLoading() && this.heartbeats.advance(nanos)) {
+        if (this.heartbeats != null && !this.silent && hasActiveRole() && this.customized
+                && !StoreWait.isWaiting(thread()) && this.executionState.phase() == ExecutionState.Phase.RUNNING
+                && !this.executionState.mayBeFenced() && !this.work.holdsSections() && !this.acting.loader().isLoading()
+                && this.heartbeats.advance(nanos)) {
             timeOut();
         }
     }
@@ -774,7 +779,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     private ChildTypes.Instance create() throws Exception {
         this.lifecycleNotifier.starting();
         try {
-            PrewarmedBeans.PreparedBean bean = this.prewarmedBeans.takeOrBuild(this.start.spec());
+            PrewarmedBeans.PreparedBean bean = this.prewarmedBeans.takeOrBuild(this.start.spec(),
+                    () -> this.customized = true);
             this.context.built(bean.spec(), bean.instance());
             this.lifecycleNotifier.started(null);
             return bean.instance();

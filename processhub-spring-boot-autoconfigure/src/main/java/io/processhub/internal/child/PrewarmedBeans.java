@@ -117,15 +117,14 @@ public final class PrewarmedBeans {
 
     /**
      * Return the bean that was prepared for a child, or create one now.
+     * @param onCustomized called once the spec has passed the customizers
      * @throws Exception if the bean cannot be created
      */
-    PreparedBean takeOrBuild(ChildSpec spec) throws Exception {
+    PreparedBean takeOrBuild(ChildSpec spec, Runnable onCustomized) throws Exception {
         PreparedBean prepared = take(spec);
-        if (prepared != null) {
-            return prepared;
-        }
-        ChildSpec customized = this.types.customize(spec);
-        return new PreparedBean(customized, this.types.create(customized));
+        ChildSpec customized = (prepared != null) ? prepared.spec() : this.types.customize(spec);
+        onCustomized.run();
+        return (prepared != null) ? prepared : new PreparedBean(customized, this.types.create(customized));
     }
 
     /**

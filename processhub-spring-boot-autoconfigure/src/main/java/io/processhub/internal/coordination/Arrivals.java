@@ -80,8 +80,7 @@ final class Arrivals {
      * sender's next attempt.
      */
     private void receive(Message.PrepareChildren prepare, Instant patientUntil) {
-        if (this.quorums.isMissing() && this.member.membership().self().isUp()
-                && this.member.now().isBefore(patientUntil)) {
+        if (this.quorums.isMissing() && acceptsChildren() && this.member.now().isBefore(patientUntil)) {
             this.member.later(this.times.interval(), () -> receive(prepare, patientUntil));
             return;
         }
@@ -105,8 +104,12 @@ final class Arrivals {
         this.member.timers().at(deadline, this::expire);
     }
 
+    private boolean acceptsChildren() {
+        return this.member.membership().self().isUp() || this.member.membership().self().isUnproven();
+    }
+
     private @Nullable String rejectionReason(ChildKey key) {
-        if (!this.member.membership().self().isUp()) {
+        if (!acceptsChildren()) {
             return "the member is not accepting children";
         }
         if (this.quorums.isMissing()) {

@@ -76,6 +76,10 @@ final class CoordinatorParts {
 
     final Probation probation;
 
+    final Lender lender;
+
+    final UntriedTypes untried;
+
     /**
      * How long the owners have to take over a child from a departed member before that
      * member's claim is removed. This includes the time for which the departed member's
@@ -130,8 +134,10 @@ final class CoordinatorParts {
         this.pauses = new PauseRequests(member, view, calls, this.quorum);
         this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings,
                 relocations);
-        this.probation = new Probation(member, this.children, this.registry, strategies, this.effectiveSettings,
-                this.moveRequests, settings.restart());
+        this.lender = new Lender(member, this.children, view, this.moveRequests, settings.restart());
+        this.probation = new Probation(member, this.children, this.registry, quorums, this.effectiveSettings,
+                this.moveRequests, new TrialCandidates(member, view, strategies, this.lender));
+        this.untried = new UntriedTypes(member, this.children, this.registry);
         this.mapResponses = new MapResponseHandler(member, this.registry, this.startHandler, this.stops, this.pauses,
                 retryDelay);
 

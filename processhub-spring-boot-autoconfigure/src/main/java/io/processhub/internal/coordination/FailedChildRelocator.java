@@ -104,8 +104,7 @@ final class FailedChildRelocator {
         Member next = others.stream().filter((member) -> row.claimOf(member.id()) == null).findFirst().orElse(null);
         Claim heir = this.roles.standbyToPromote(row, claim, others);
         // A role that is pinned here has already been tried on another member.
-        if (this.moveRequests.probes().contains(row.key())
-                || ((heir != null) ? this.moveRequests.isPinned(row.key()) : next == null)) {
+        if ((heir != null) ? this.moveRequests.isPinned(row.key()) : next == null) {
             remain(child);
             return;
         }

@@ -12,6 +12,7 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.SourceStatus;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -191,9 +192,24 @@ public final class HubCoordinator {
         return this.parts.stalled.counts();
     }
 
-    /** See {@link Probation#unprovenTypes()}. May be called from any thread. */
-    public @Nullable Set<String> unprovenTypes() {
-        return this.parts.probation.unprovenTypes();
+    /** See {@link Probation#objection()}. May be called from any thread. */
+    public @Nullable String probationObjection() {
+        return this.parts.probation.objection();
+    }
+
+    /** See {@link Probation#doubtedSources()}. May be called from any thread. */
+    public Set<String> doubtedSources() {
+        return this.parts.probation.doubtedSources();
+    }
+
+    /** See {@link UntriedTypes}. May be called from any thread. */
+    public Set<String> untriedTypes() {
+        return this.parts.untried.get();
+    }
+
+    /** Return the status of the sources of all members. May be called from any thread. */
+    public Map<String, SourceStatus> sources() {
+        return this.member.membership().sources();
     }
 
     /**
@@ -296,7 +312,7 @@ public final class HubCoordinator {
         this.parts.limits.membersChanged();
         this.parts.restarts.begin();
         this.parts.stalled.begin();
-        this.parts.probation.scheduleCheck();
+        this.parts.untried.begin();
         this.parts.quorum.begin();
     }
 
@@ -305,6 +321,8 @@ public final class HubCoordinator {
             this.parts.requests.quorumChanged(this.parts.quorum.status().isMissing());
             this.parts.scan.scanAll();
         }
+        this.parts.probation.skipIfFirst();
+        this.handshake.setUnproven(this.parts.probation.isUnproven());
     }
 
     private void dispatch(CoordinatorInput signal) {
@@ -315,10 +333,7 @@ public final class HubCoordinator {
             return;
         }
         switch (signal) {
-            case CoordinatorInput.NodesChanged nodes -> {
-                this.parts.probation.recordWork();
-                this.handshake.nodesChanged(nodes);
-            }
+            case CoordinatorInput.NodesChanged nodes -> this.handshake.nodesChanged(nodes);
             case CoordinatorInput.Repartitioning parts -> this.parts.migration.repartitioning(parts.on());
             case CoordinatorInput.Absent absent -> this.handshake.absent(absent);
             case CoordinatorInput.Received received -> receive(received.message());
@@ -338,7 +353,10 @@ public final class HubCoordinator {
                 this.parts.firstLoad.scanned(scanned);
             }
             case CoordinatorInput.ScanFailed failed -> this.parts.firstLoad.failed(failed.scan());
-            case CoordinatorInput.ChildPrepared prepared -> this.parts.arrivals.prepared(prepared);
+            case CoordinatorInput.ChildPrepared prepared -> {
+                this.parts.arrivals.prepared(prepared);
+                this.parts.probation.prepared(prepared);
+            }
             case CoordinatorInput.WorkEnded ended -> this.parts.migration.onWorkEnded(ended);
             case CoordinatorInput.MoveRejected refused -> this.parts.migration.onMoveRejected(refused);
             case CoordinatorInput.EpochsRequested request -> this.parts.restarts.requestEpochs(request);
@@ -349,12 +367,17 @@ public final class HubCoordinator {
                 this.parts.startHandler.up(up.key());
                 this.parts.stalled.started(up.key());
             }
-            case CoordinatorInput.FirstHeartbeat heartbeat -> this.parts.restarts.heartbeat(heartbeat);
-            case CoordinatorInput.BeginProbation _ -> this.parts.probation.enableProbes();
-            case CoordinatorInput.ChildExited exited -> {
-                this.parts.probation.exiting(exited);
-                this.parts.restarts.exited(exited);
+            case CoordinatorInput.Heartbeat heartbeat -> this.parts.restarts.heartbeat(heartbeat);
+            case CoordinatorInput.BeginProbation _ -> {
+                this.parts.probation.begin();
+                this.handshake.setUnproven(true);
             }
+            case CoordinatorInput.SourceTried tried -> this.parts.probation.receive(tried);
+            case CoordinatorInput.SourceChanged changed -> {
+                this.parts.effectiveSettings.setSourceStatus(changed.source(), changed.status());
+                this.handshake.broadcastHello();
+            }
+            case CoordinatorInput.ChildExited exited -> exited(exited);
             case CoordinatorInput.ChildStuck stuck -> this.parts.restarts.stuck(stuck);
             case CoordinatorInput.ArbiterResponse ruled -> this.parts.quorum.receive(ruled);
             case CoordinatorInput.ArbiterRead read -> this.parts.quorum.receive(read);
@@ -385,13 +408,20 @@ public final class HubCoordinator {
         }
     }
 
+    private void exited(CoordinatorInput.ChildExited exit) {
+        LocalChild child = this.parts.children.find(exit.key(), exit.epoch(), exit.incarnation());
+        if (child != null && child.phase().hasThread() && this.parts.probation.exiting(child, exit.reason())) {
+            this.parts.restarts.exitedOnLoan(child, exit.reason());
+        }
+        else {
+            this.parts.restarts.exited(exit);
+        }
+    }
+
     private void receive(Message message) {
         switch (message) {
             case Message.Hello hello -> {
-                if (!this.member.membership().isPresent(hello.member().id())) {
-                    this.parts.probation.recordWork();
-                }
-                this.parts.effectiveSettings.addWorkedTypes(hello.profile().workedTypes());
+
                 this.handshake.receive(hello);
                 this.parts.quorum.sendVoterSet(hello.member().node());
                 if (this.parts.effectiveSettings.mergePause(hello.profile())) {
@@ -417,6 +447,8 @@ public final class HubCoordinator {
             case Message.StartPermits permits -> this.parts.limits.receive(permits);
             case Message.PermittedMoves moves -> this.parts.limits.receive(moves);
             case Message.ActiveFailures failures -> this.parts.restarts.receive(failures);
+            case Message.LoanRequest request -> this.parts.lender.receive(request);
+            case Message.LoanOffer offer -> this.parts.probation.receive(offer);
             case Message.Records rows -> this.parts.registry.receive(rows);
             case Message.GossipRecords rumours -> this.parts.registry.receive(rumours);
             case Message.Digest digest -> this.parts.registry.synchronizer().receive(digest);

@@ -17,6 +17,7 @@ import io.processhub.internal.registry.MapCalls;
 import io.processhub.internal.restart.ReplicaCondition;
 import io.processhub.internal.restart.RestartDecision;
 import io.processhub.internal.restart.RestartHistory;
+import io.processhub.internal.restart.WorkStatus;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,9 @@ final class LocalChild {
      * Whether the running child has rejected a request to stop and hand over its state.
      */
     private boolean freezeRejected;
+
+    /** Whether the running child has failed to export its state for a move. */
+    private boolean exportFailed;
 
     /** Whether the child has migrated here and its bean has not been created yet. */
     private boolean arriving;
@@ -303,6 +307,19 @@ final class LocalChild {
         return this.phase == ChildPhase.STOPPING && this.overdue;
     }
 
+    /** Return how well the active replica works, and whether it can move. */
+    WorkStatus status(Instant now) {
+        if (isStuck() || this.exportFailed) {
+            return WorkStatus.IMMOVABLE;
+        }
+        return (this.phase == ChildPhase.PARKED || current().condition().isSuspect()) ? WorkStatus.FAILING
+                : this.condition.status(now);
+    }
+
+    void clearExportFailure() {
+        this.exportFailed = false;
+    }
+
     void stopping() {
         this.phase = ChildPhase.STOPPING;
         this.overdue = false;
@@ -321,14 +338,16 @@ final class LocalChild {
     /**
      * Mark the child as running again after it has rejected a request to hand over its
      * state. Does nothing if the child was asked to stop unconditionally.
+     * @param deferred whether it has only deferred the request
      * @return whether the child was resumed
      */
-    boolean resume() {
+    boolean resume(boolean deferred) {
         boolean continues = this.phase == ChildPhase.STOPPING && this.freezing;
         if (continues) {
             this.phase = ChildPhase.RUNNING;
             this.freezing = false;
             this.freezeRejected = true;
+            this.exportFailed = !deferred;
         }
         return continues;
     }
@@ -491,6 +510,7 @@ final class LocalChild {
         this.phase = ChildPhase.RUNNING;
         this.args = this.spec.args();
         this.freezeRejected = false;
+        this.exportFailed = false;
         this.epochsAbove = 0;
         this.renewal = 0;
         this.nextPauseAttempt = null;

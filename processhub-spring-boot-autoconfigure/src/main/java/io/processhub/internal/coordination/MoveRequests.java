@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
@@ -63,16 +64,16 @@ final class MoveRequests {
      */
     private final Set<ChildKey> pinned = new HashSet<>();
 
-    /**
-     * The children with which this member still has to prove itself (see
-     * {@link Probation}).
-     */
-    private final Set<ChildKey> probes = new HashSet<>();
+    /** The children that this member borrows to prove itself (see {@link Probation}). */
+    private final Set<ChildKey> borrowed = new HashSet<>();
 
-    /** The probes that stay pinned during a deployment, so that they move only once. */
+    /** The former loans that stay pinned during a deployment, so that they move once. */
     private final Set<ChildKey> deployed = new HashSet<>();
 
     private boolean deploying;
+
+    /** Whether this member has borrowed children, and has not proved itself. */
+    private boolean onProbation;
 
     private List<MemberId> members = List.of();
 
@@ -117,25 +118,46 @@ final class MoveRequests {
         }
     }
 
-    Set<ChildKey> probes() {
-        return this.probes;
+    Set<ChildKey> borrowed() {
+        return this.borrowed;
     }
 
-    /**
-     * Request a child or pin it here, unless another member has requested it from here.
-     */
-    void requestProbe(ChildRecord row) {
-        this.probes.add(row.key());
-        this.deployed.add(row.key());
-        row.active()
-            .filter((_) -> !isMoving(row.key()))
-            .ifPresent((claim) -> sendOrder(row.key(), claim, this.member.self()));
+    /** Replace the children that stay on this unproven member, and return the others. */
+    void borrow(Set<ChildKey> keys) {
+        this.borrowed.stream().filter((key) -> !keys.contains(key)).sorted().forEach(this.children::reconsider);
+        this.borrowed.clear();
+        this.borrowed.addAll(keys);
+        this.onProbation |= !keys.isEmpty();
     }
 
-    /** Let a probe follow the distribution strategy again, except in a deployment. */
-    void endProbe(ChildKey key) {
-        if (this.probes.remove(key) && !this.deploying && this.pinned.remove(key)) {
-            this.children.reconsider(key);
+    /** End the loans of a member that has proved itself. */
+    void keepBorrowed() {
+        if (this.deploying) {
+            this.pinned.addAll(this.borrowed);
+            this.deployed.addAll(this.borrowed);
+        }
+        borrow(Set.of());
+        this.onProbation = false;
+    }
+
+    /** Move the given local children, and no others, to an unproven member. */
+    void lend(MemberId borrower, Set<ChildKey> wanted) {
+        for (ChildKey key : new TreeSet<>(this.orders.keySet())) {
+            if (!wanted.contains(key) && Objects.requireNonNull(this.orders.get(key)).target().equals(borrower)) {
+                this.orders.remove(key);
+                this.children.reconsider(key);
+            }
+        }
+        for (ChildKey key : new TreeSet<>(wanted)) {
+            Order known = this.orders.get(key);
+            boolean held = this.view.find(key)
+                .flatMap(ChildRecord::active)
+                .map(Claim::member)
+                .filter(this.member.self()::equals)
+                .isPresent();
+            if (held && (known == null || known.target().equals(borrower))) {
+                order(key, borrower);
+            }
         }
     }
 
@@ -148,9 +170,9 @@ final class MoveRequests {
             return PAUSED;
         }
         Member target = this.member.membership().findUp(call.target());
-        if (target == null) {
-            return "member " + call.target() + " is unknown or not accepting children; choose one of "
-                    + this.member.membership().up().stream().map(Member::id).toList();
+        if (target == null || target.isUnproven()) {
+            return "member " + call.target() + " is unknown, unproven or not accepting children; choose one of "
+                    + this.member.membership().up().stream().filter(Member::isUp).map(Member::id).toList();
         }
         if (claim == null) {
             return "no member holds the child; it is about to start on its owner";
@@ -186,13 +208,17 @@ final class MoveRequests {
             .flatMap((row) -> row.claims().stream())
             .anyMatch((other) -> other.role() == Role.PASSIVE);
         this.member.send(target.node(), hasStandby ? lasting(order.key(), order.epoch(), target.id()) : order);
-        unpin(order.key());
-        Order latest = new Order(order.target(), this.member.now());
-        this.orders.put(order.key(), latest);
-        this.children.reconsider(order.key());
+        order(order.key(), target.id());
+    }
+
+    private void order(ChildKey key, MemberId target) {
+        unpin(key);
+        Order latest = new Order(target, this.member.now());
+        this.orders.put(key, latest);
+        this.children.reconsider(key);
         this.member.later(TIMEOUT, () -> {
-            if (this.orders.remove(order.key(), latest)) {
-                this.children.reconsider(order.key());
+            if (this.orders.remove(key, latest)) {
+                this.children.reconsider(key);
             }
         });
     }
@@ -232,13 +258,17 @@ final class MoveRequests {
      * instead. If the target has a standby, this member follows it and keeps its replica.
      */
     List<Member> redirected(ChildRecord row, List<Member> owners) {
-        if (this.pinned.contains(row.key())) {
+        if (this.pinned.contains(row.key()) || this.borrowed.contains(row.key())) {
             return withSelf(row, owners, 0);
         }
         Order wanted = this.orders.get(row.key());
         Member target = (wanted == null) ? null : this.member.membership().findUp(wanted.target());
         if (target == null || row.claimOf(this.member.self()) == null || isActiveOn(target.id(), row)) {
             this.orders.remove(row.key());
+            if (this.onProbation && !owners.isEmpty()) {
+                // A loan returns even if moves are paused or this member is cordoned.
+                return owners;
+            }
             if (this.effectiveSettings.areMovesPaused()) {
                 return holdersFirst(row, owners);
             }
@@ -300,7 +330,7 @@ final class MoveRequests {
      * During a deployment, that member may run a broken release, or be about to leave.
      */
     boolean keepsRole(ChildKey key) {
-        return this.deploying || isPinned(key);
+        return this.deploying || isPinned(key) || this.borrowed.contains(key);
     }
 
     /** Return whether a child is pinned to this member. */

@@ -3,50 +3,40 @@ package io.processhub.internal.coordination;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
-import io.processhub.ChildRecord;
-import io.processhub.ChildSpec;
-import io.processhub.Claim;
 import io.processhub.Member;
-import io.processhub.RestartPolicy;
-import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.MembershipView;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.quorum.QuorumStatus;
 import io.processhub.internal.registry.Registry;
+import io.processhub.internal.restart.RestartHistory;
+import io.processhub.internal.restart.WorkStatus;
+import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines whether a joining member has shown that it can do the work of the others. A
- * child type is <em>unproven</em> if it was working on another member when this one
- * joined, and has not worked here. Entities and schedules do not take part.
- * <p>
- * If its readiness depends on that, the member requests a few <em>probes</em> of each
- * unproven type: children that were working, and that stay here even if they fail. A
- * successor would otherwise receive nothing until its predecessor leaves, which a rollout
- * allows only once the successor is ready. A type without probes does not count.
+ * Keeps a joining member {@link Member.Status#UNPROVEN} until it has shown that it can do
+ * the work of the others. It borrows children of each type ({@link TypeTrials}), and
+ * compares its sources ({@link SourceTrials}). Members that start together have nothing
+ * to prove.
  */
 final class Probation {
 
-    private static final int PROBES = 3;
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
-
-    /** The interval at which lost or expired requests for probes are repeated. */
-    private static final Duration REQUEST_INTERVAL = Duration.ofSeconds(5);
+    /** Each check makes all members scan their registries. */
+    private static final Duration INTERVAL_PER_CHILD = Duration.ofNanos(20_000);
 
     private final LocalMember member;
 
@@ -54,156 +44,180 @@ final class Probation {
 
     private final Registry registry;
 
-    private final StrategyCalls strategies;
+    private final QuorumStatus quorum;
 
     private final EffectiveSettings settings;
 
     private final MoveRequests moves;
 
-    private final RestartPolicy defaultPolicy;
+    private final TrialCandidates candidates;
 
-    /** For each unproven type, the children that were working when this member joined. */
-    private final Map<String, List<ChildKey>> candidates = new TreeMap<>();
+    private final SourceTrials sources;
 
-    private volatile @Nullable Set<String> unproven;
+    private final Map<String, TypeTrials> types = new TreeMap<>();
 
-    /**
-     * When probes are requested next, which is never unless readiness depends on them.
-     */
-    private Instant nextRequest = Instant.MAX;
+    private volatile @Nullable String objection;
 
-    Probation(LocalMember member, LocalChildren children, Registry registry, StrategyCalls strategies,
-            EffectiveSettings settings, MoveRequests moves, RestartPolicy defaultPolicy) {
+    private volatile Set<String> doubtedSources = Set.of();
+
+    Probation(LocalMember member, LocalChildren children, Registry registry, QuorumStatus quorum,
+            EffectiveSettings settings, MoveRequests moves, TrialCandidates candidates) {
         this.member = member;
         this.children = children;
         this.registry = registry;
-        this.strategies = strategies;
+        this.quorum = quorum;
         this.settings = settings;
         this.moves = moves;
-        this.defaultPolicy = defaultPolicy;
+        this.candidates = candidates;
+        this.sources = new SourceTrials(member, registry.view());
     }
 
-    /** Return the unproven types, or null if they are unknown yet. Thread-safe. */
-    @Nullable Set<String> unprovenTypes() {
-        return this.unproven;
+    /** Return why this member is not proven, or null if it is. Thread-safe. */
+    @Nullable String objection() {
+        return this.objection;
     }
 
-    void enableProbes() {
-        this.nextRequest = this.nextRequest.equals(Instant.MAX) ? Instant.MIN : this.nextRequest;
+    /** Return the sources that have to be tried, or tried again. Thread-safe. */
+    Set<String> doubtedSources() {
+        return this.doubtedSources;
     }
 
-    /** Check until no type is unproven, and less often if readiness does not wait. */
-    void scheduleCheck() {
-        if (!Set.of().equals(this.unproven)) {
-            boolean urgent = this.unproven == null || !this.nextRequest.equals(Instant.MAX);
-            this.member.later(urgent ? CHECK_INTERVAL : REQUEST_INTERVAL, this::check);
+    /**
+     * Return whether this member must withhold its status {@code UP}. A member that has
+     * found no running member does not, although it is proven only with its quorum.
+     */
+    boolean isUnproven() {
+        MembershipView membership = this.member.membership();
+        return this.objection != null && (membership.hasJoinedRunningMember() || !membership.knowsAllNodes());
+    }
+
+    void begin() {
+        this.objection = "this member has not compared itself with the others yet.";
+        this.member.later(Duration.ZERO, this::checkPeriodically);
+    }
+
+    private void checkPeriodically() {
+        if (this.objection != null) {
+            this.member.later(CHECK_INTERVAL.plus(INTERVAL_PER_CHILD.multipliedBy(this.registry.view().size())),
+                    this::checkPeriodically);
+            check();
         }
     }
 
-    /** Note which types are working here, as a member that joins has to learn. */
-    void recordWork() {
-        this.children.all()
-            .filter((child) -> child.phase().hasThread() && child.condition().hasWorked(this.member.now()))
-            .map((child) -> child.spec().type())
-            .distinct()
-            .forEach(this::proven);
+    void receive(Message.LoanOffer offer) {
+        this.candidates.receive(offer);
+    }
+
+    void receive(CoordinatorInput.SourceTried result) {
+        this.sources.receive(result);
+    }
+
+    /**
+     * Conclude at once if there is nothing to prove, so that a new hub starts quickly.
+     */
+    void skipIfFirst() {
+        if (this.objection != null && !isUnproven() && !this.quorum.isMissing()) {
+            this.objection = null;
+        }
     }
 
     private void check() {
-        scheduleCheck();
-        if (this.unproven == null && !findCandidates()) {
+        MembershipView membership = this.member.membership();
+        if (!membership.self().isUnproven()) {
+            this.types.values().forEach(TypeTrials::cancel);
+            this.moves.borrow(Set.of());
+            this.objection = "this member cannot prove itself while it is cordoned or leaving.";
             return;
         }
-        recordWork();
-        if (this.member.membership().self().isUp() && !this.member.now().isBefore(this.nextRequest)) {
-            this.nextRequest = this.member.now().plus(REQUEST_INTERVAL);
-            this.candidates.values().removeIf((keys) -> !requestProbes(keys));
+        Map<String, List<TypeTrials.Candidate>> found = (this.quorum.isMissing() || !membership.knowsAllNodes()
+                || !this.registry.firstSync().isComplete()) ? null : this.candidates.find(watched());
+        if (found == null) {
+            return;
         }
-        this.unproven = new TreeSet<>(this.candidates.keySet());
-    }
-
-    /** Count the work of an instance that ends between two checks. */
-    void exiting(CoordinatorInput.ChildExited exit) {
-        LocalChild child = this.children.find(exit.key(), exit.epoch(), exit.incarnation());
-        if (child != null && child.phase().hasThread()
-                && child.condition().hasWorked(this.member.now(), exit.reason())) {
-            proven(child.spec().type());
-        }
-    }
-
-    private void proven(String type) {
-        this.settings.addWorkedTypes(Set.of(type));
-        Optional.ofNullable(this.candidates.remove(type)).ifPresent((keys) -> keys.forEach(this.moves::endProbe));
-    }
-
-    /**
-     * A child is working if it reports no failure or its last run was healthy, and its
-     * type has worked before. That excludes the first attempts in a new cluster.
-     * @return whether this member knows enough of the hub
-     */
-    private boolean findCandidates() {
-        MembershipView membership = this.member.membership();
-        if (!this.registry.firstSync().isComplete() || !membership.knowsAllNodes()) {
-            return false;
-        }
-        Set<String> worked = membership.profile(this.member.self()).workedTypes();
-        this.registry.view().forEach((row) -> {
-            String type = row.spec().type();
-            Claim claim = (row.isRemoved() || row.isPaused()) ? null : row.active().orElse(null);
-            if (claim != null && claim.state() == Claim.State.RUNNING && claim.condition().isWorking()
-                    && membership.isPresent(claim.member()) && !ChildTraits.of(row.key()).neverOverlaps()
-                    && membership.self().canRun(row.spec()) && worked.contains(type)) {
-                this.candidates.computeIfAbsent(type, (_) -> new ArrayList<>()).add(row.key());
+        found.keySet()
+            .forEach((type) -> this.types.computeIfAbsent(type,
+                    (_) -> new TypeTrials(this.member, this.children, type)));
+        Instant answeredAt = this.candidates.answeredAt();
+        List<String> objections = new ArrayList<>();
+        this.types.forEach((type, trials) -> {
+            advance(trials, found.getOrDefault(type, List.of()));
+            if (found.getOrDefault(type, List.of()).isEmpty() && worksHere(type)) {
+                trials.workedWithoutLoan();
+            }
+            String unproven = found.containsKey(type) ? trials.objection(answeredAt) : null;
+            if (unproven != null) {
+                objections.add(unproven);
             }
         });
-        this.candidates.values().forEach(Collections::sort);
-        return true;
+        Map<String, String> doubted = this.sources.objections();
+        this.doubtedSources = doubted.keySet();
+        objections.addAll(doubted.values());
+        this.objection = objections.isEmpty() ? null : String.join(" And ", objections);
+        if (this.objection == null) {
+            this.moves.keepBorrowed();
+            this.member.info("This member has proved itself, and now receives its share of the children.");
+        }
+        else {
+            borrow();
+        }
+    }
+
+    private void advance(TypeTrials trials, List<TypeTrials.Candidate> found) {
+        trials.advance(this.settings.areMovesPaused() ? List.of() : found,
+                (key) -> this.registry.view().find(key).filter((row) -> !row.isPaused()).isPresent());
+        // A child can arrive after its loan has ended.
+        found.stream()
+            .map(TypeTrials.Candidate::key)
+            .filter((key) -> !trials.loans().contains(key))
+            .forEach(this.children::reconsider);
+    }
+
+    private boolean worksHere(String type) {
+        return this.children.all()
+            .anyMatch((child) -> child.spec().type().equals(type) && child.role() == Role.ACTIVE
+                    && child.status(this.member.now()) == WorkStatus.WORKING);
+    }
+
+    private Set<ChildKey> watched() {
+        return this.types.values().stream().flatMap(TypeTrials::watched).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private void borrow() {
+        Set<ChildKey> loans = new TreeSet<>();
+        this.types.values().forEach((trials) -> loans.addAll(trials.loans()));
+        this.moves.borrow(loans);
+        Message request = new Message.LoanRequest(this.member.self(), this.member.now().toEpochMilli(), loans,
+                watched());
+        this.member.membership().others().forEach((other) -> this.member.send(other.node(), request));
+    }
+
+    /** Handle a bean that was to be created before its child moves here. */
+    void prepared(CoordinatorInput.ChildPrepared prepared) {
+        String failure = prepared.failure();
+        if (failure != null && this.moves.borrowed().contains(prepared.key())) {
+            this.types.values().forEach((trials) -> trials.fail(prepared.key(), failure));
+            borrow();
+        }
     }
 
     /**
-     * Select the probes among the candidates of a type, and request those that run
-     * elsewhere.
-     * @return whether there are any, or that is unknown because the strategy has failed
+     * Handle the end of an instance.
+     * @return whether it has failed on loan, and has to return instead of restarting
      */
-    private boolean requestProbes(List<ChildKey> keys) {
-        List<ChildRecord> rows = keys.stream()
-            .flatMap((key) -> this.registry.view().find(key).stream())
-            .filter((row) -> !row.isPaused())
-            .toList();
-        List<ChildSpec> specs = rows.stream().map(ChildRecord::spec).toList();
-        Map<ChildKey, List<Member>> owners = this.strategies.owners(specs);
-        Map<ChildKey, List<Member>> allowed = this.strategies.ownersAmong(List.of(this.member.membership().self()),
-                specs);
-        if (owners == null || allowed == null) {
-            return true;
+    boolean exiting(LocalChild child, ExitReason reason) {
+        TypeTrials trials = this.moves.borrowed().contains(child.key()) ? this.types.get(child.spec().type()) : null;
+        if (trials == null) {
+            return false;
         }
-        Predicate<ChildRecord> owned = (
-                row) -> ClaimDecisions.ownerIndex(owners.getOrDefault(row.key(), List.of()), this.member.self()) == 0;
-        Predicate<ChildRecord> inherited = (row) -> !allowed.getOrDefault(row.key(), List.of()).isEmpty()
-                && this.member.membership()
-                    .others()
-                    .stream()
-                    .anyMatch((other) -> MoveRequests.isActiveOn(other.id(), row)
-                            && other.application().isOutdatedBy(this.member.membership().self().application()));
-        // A probe that another successor has taken is replaced, so that they do not
-        // compete.
-        List<ChildRecord> probes = Stream
-            .<Predicate<ChildRecord>>of((row) -> this.moves.probes().contains(row.key()) && row.active().isEmpty(),
-                    (row) -> MoveRequests.isActiveOn(this.member.self(), row), owned.and(this::mayRequest),
-                    inherited.and(this::mayRequest))
-            .flatMap((preference) -> rows.stream().filter(preference))
-            .distinct()
-            .sorted(Comparator.comparing((row) -> !this.moves.probes().contains(row.key())))
-            .limit(PROBES)
-            .toList();
-        probes.forEach(this.moves::requestProbe);
-        return !probes.isEmpty();
-    }
-
-    /** A temporary child would not survive a broken release. */
-    private boolean mayRequest(ChildRecord row) {
-        RestartPolicy policy = Objects.requireNonNullElse(row.spec().restart(), this.defaultPolicy);
-        return !this.settings.areMovesPaused() && policy.mode() != RestartPolicy.Mode.TEMPORARY;
+        if (RestartHistory.isDone(child.condition().policy(), reason)) {
+            trials.complete(child.key());
+        }
+        if (!child.condition().isFailure(reason, this.member.now())) {
+            return false;
+        }
+        trials.fail(child.key(), (reason instanceof ExitReason.Failed failed) ? failed.error() : "it returned at once");
+        borrow();
+        return true;
     }
 
 }

@@ -133,10 +133,10 @@ final class Restarts {
         }
     }
 
-    void heartbeat(CoordinatorInput.FirstHeartbeat signal) {
+    void heartbeat(CoordinatorInput.Heartbeat signal) {
         LocalChild child = this.children.find(signal.key(), signal.epoch(), signal.incarnation());
         if (child != null) {
-            child.condition().heartbeat();
+            child.condition().heartbeat(this.member.now());
             tryRecover(child);
         }
     }
@@ -192,6 +192,13 @@ final class Restarts {
         else if (decision instanceof RestartDecision.Park park && !child.needsRelocation()) {
             this.member.publishEvent(new ProcessHubEvent.ChildParked(signal.key(), signal.epoch(), park.error()));
         }
+    }
+
+    /** End a borrowed child without counting its failure, so that it can return. */
+    void exitedOnLoan(LocalChild child, ExitReason reason) {
+        child.exited(new ExitReason.Stopped(), this.member.now());
+        recordExit(child, reason, null);
+        this.children.reconsider(child.key());
     }
 
     void receive(Message.ActiveFailures failures) {

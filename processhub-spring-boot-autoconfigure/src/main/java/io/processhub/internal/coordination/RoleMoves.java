@@ -43,7 +43,7 @@ record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migrati
      * @return whether its role is moving
      */
     boolean move(ChildRecord row, Claim held, LocalChild child, List<Member> owners) {
-        Claim replacement = (child.isReplaceable() && !this.moveRequests.probes().contains(row.key()))
+        Claim replacement = (child.isReplaceable() && !this.moveRequests.borrowed().contains(row.key()))
                 ? this.roles.healthyStandby(row) : null;
         Claim heir = (replacement != null) ? replacement : preferredStandby(row, held, child, owners);
         if (heir == null) {

@@ -105,11 +105,14 @@ final class StrategyCalls {
         return owners(specs, placements(members));
     }
 
-    /** Return the owners that the children would have without this member. */
+    /** Return the owners that the children would have among the other proven members. */
     @Nullable Map<ChildKey, List<Member>> ownersBesideThis(Collection<ChildSpec> specs) {
         MemberId self = this.member.self();
-        return ownersAmong(this.member.membership().up().stream().filter((other) -> !other.id().equals(self)).toList(),
-                specs);
+        return ownersAmong(this.member.membership()
+            .up()
+            .stream()
+            .filter((other) -> other.isUp() && !other.id().equals(self))
+            .toList(), specs);
     }
 
     /** Return the error for a child that has no owner. */

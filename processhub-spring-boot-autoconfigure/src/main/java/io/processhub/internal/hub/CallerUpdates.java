@@ -104,7 +104,7 @@ final class CallerUpdates {
     private Message.WorkerStatus status() {
         return new Message.WorkerStatus(this.member.localMember(),
                 this.member.isReady() && this.member.view().isLoaded(), this.entityTypes.get(), this.childTypes.get(),
-                this.member.view().isRejectingCalls(), this.limits);
+                this.member.view().isRejectingCalls(), this.limits, this.member.view().sources());
     }
 
     /**

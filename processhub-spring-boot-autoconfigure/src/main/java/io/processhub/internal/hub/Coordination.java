@@ -2,15 +2,19 @@ package io.processhub.internal.hub;
 
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 import io.processhub.Member;
 import io.processhub.Ownership;
 import io.processhub.Quorum;
+import io.processhub.internal.SourceStatus;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.SharedSettings;
 import io.processhub.internal.registry.RegistryView;
+import org.jspecify.annotations.Nullable;
 
 /** A worker's coordinator, as seen from outside its event loop. */
 record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership ownership,
@@ -32,6 +36,21 @@ record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership ownershi
     @Override
     public RegistryView records() {
         return this.coordinator.registry().view();
+    }
+
+    @Override
+    public @Nullable String probationObjection() {
+        return this.coordinator.probationObjection();
+    }
+
+    @Override
+    public Set<String> doubtedSources() {
+        return this.coordinator.doubtedSources();
+    }
+
+    @Override
+    public Map<String, SourceStatus> sources() {
+        return this.coordinator.sources();
     }
 
     @Override

@@ -277,7 +277,8 @@ public final class HubLifecycle
         if (this.hub.isCallOnly()) {
             return;
         }
-        this.sources.begin(this.hub, this.operations, this.hub.run().requests()::startListed, this.store);
+        this.sources.begin(this.hub, this.operations, this.hub.run().requests()::startListed, this.store,
+                this.hub.run().view());
     }
 
     /** Stop the hub, and return once its children are handed over or stopped. */

@@ -1,20 +1,25 @@
 package io.processhub.internal.hub;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 import io.processhub.Member;
 import io.processhub.Ownership;
 import io.processhub.Quorum;
+import io.processhub.internal.SourceStatus;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.source.ChildSources;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What this member knows about the hub. A worker has it from its coordinator
  * ({@link Coordination}), and a member that only calls from the workers
  * ({@link WorkerView}). The defaults describe the latter. Thread-safe.
  */
-interface HubView {
+interface HubView extends ChildSources.Coordinator {
 
     RegistryView records();
 
@@ -94,7 +99,26 @@ interface HubView {
     }
 
     /** Pass an input to the coordinator, if there is one. Never blocks. */
+    @Override
     default void post(CoordinatorInput input) {
     }
+
+    /** Return why this member is not proven, or {@code null} if it is. */
+    default @Nullable String probationObjection() {
+        return null;
+    }
+
+    @Override
+    default boolean isProven() {
+        return probationObjection() == null;
+    }
+
+    @Override
+    default Set<String> doubtedSources() {
+        return Set.of();
+    }
+
+    /** Return the status of the child sources that any member polls, by name. */
+    Map<String, SourceStatus> sources();
 
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -29,6 +30,7 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.SourceStatus;
 import io.processhub.internal.call.CallerContext;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.erasure.ErasureScope;
@@ -102,6 +104,8 @@ public final class LocalHub implements Hub {
     private long runCount = 1;
 
     private boolean begun;
+
+    private volatile boolean needsProof;
 
     /**
      * Create a hub that has not started. See {@link HubSetup} for the other parameters.
@@ -182,10 +186,17 @@ public final class LocalHub implements Hub {
         MemberId before = null;
         if (this.begun) {
             before = requireEnded(this.run);
+            // A proof outlasts a restart of the hub, which joins as a new member.
+            if (this.run.view().isProven()) {
+                this.needsProof = false;
+            }
             this.run = this.runs.apply(this.runCount++);
         }
         else if (hasSchedules(this.types)) {
             this.run = this.runs.apply(0);
+        }
+        if (this.needsProof) {
+            this.run.view().post(new CoordinatorInput.BeginProbation());
         }
         this.begun = true;
         this.run.start(before, waits);
@@ -387,10 +398,16 @@ public final class LocalHub implements Hub {
         return this.refreshes.refresh(() -> requireLifecycle().takeChildrenIfStarting());
     }
 
-    /** Return the current problem of each source that this member polls, by name. */
+    /** Return the status of the child sources that any member polls, by name. */
+    public Map<String, SourceStatus> sourceStatuses() {
+        return this.run.view().sources();
+    }
+
+    /** Describe each source that has a problem, rejected rows or kept children. */
     public Map<String, String> sourceProblems() {
-        ChildSources sources = sources();
-        return (sources != null) ? sources.problems() : Map.of();
+        Map<String, String> problems = new TreeMap<>();
+        sourceStatuses().forEach((name, status) -> status.describe().ifPresent((text) -> problems.put(name, text)));
+        return problems;
     }
 
     private @Nullable ChildSources sources() {
@@ -534,17 +551,26 @@ public final class LocalHub implements Hub {
 
     /**
      * Return the types of children that were working on other members when this one
-     * joined, and that have not worked here, or null if those are not known yet.
+     * joined, and that have not worked here.
      */
-    public @Nullable Set<String> unprovenTypes() {
-        return (this.run.view() instanceof Coordination worker) ? worker.coordinator().unprovenTypes() : Set.of();
+    public Set<String> untriedTypes() {
+        return (this.run.view() instanceof Coordination worker) ? worker.coordinator().untriedTypes() : Set.of();
     }
 
-    /** Let this member fetch the children with which it can prove its unproven types. */
-    public void beginProbation() {
-        if (this.run.view() instanceof Coordination worker) {
-            worker.post(new CoordinatorInput.BeginProbation());
-        }
+    /**
+     * Make this member prove itself before it receives children. Call it before the
+     * start.
+     */
+    public void requireProof() {
+        this.needsProof = true;
+    }
+
+    /**
+     * Return why this member has not proved itself, or {@code null} if it has or need
+     * not.
+     */
+    public @Nullable String probationObjection() {
+        return this.run.view().probationObjection();
     }
 
     /** Restart the parked replicas of some children, and return those children. */

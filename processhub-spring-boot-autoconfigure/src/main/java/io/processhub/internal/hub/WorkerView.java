@@ -21,6 +21,7 @@ import io.processhub.ProcessHubException;
 import io.processhub.Quorum;
 import io.processhub.Role;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.SourceStatus;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LocalMember;
@@ -242,6 +243,11 @@ final class WorkerView implements HubView {
     @Override
     public boolean isRejectingCalls() {
         return this.rejecting;
+    }
+
+    @Override
+    public Map<String, SourceStatus> sources() {
+        return this.catalog.stream().findFirst().map(Message.WorkerStatus::sources).orElse(Map.of());
     }
 
     boolean hasMetWorker() {

@@ -109,7 +109,8 @@ public final class ChildIdentity implements ThreadContext.Identity, ExecutionMon
         return current() != null;
     }
 
-    ChildKey key() {
+    @Override
+    public ChildKey key() {
         return this.key;
     }
 

@@ -31,6 +31,7 @@ import io.processhub.Hub;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
+import io.processhub.internal.SourceStatus;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.hub.Vitals;
@@ -130,6 +131,10 @@ public final class HubMeters implements MeterBinder {
         Meters meters = new Meters(this.hub, registry, Tags.of("hub", this.hubId));
         bindCluster(meters);
         bindInternals(meters);
+        this.hub.localMember()
+            .application()
+            .sources()
+            .forEach((source) -> bindSource(meters.with("source", source), source));
         bindStates(meters);
         bindMessages(meters);
         this.restarts.forEach((type, count) -> bindType(meters.with("type", type), type, count));
@@ -153,6 +158,20 @@ public final class HubMeters implements MeterBinder {
         meters.gauge("processhub.registry.size", (hub) -> hub.registry().size(), "Children on all members");
         meters.gauge("processhub.registry.pending", (hub) -> count(hub, ChildRecord::isPending),
                 "Children that no member is currently eligible to run");
+        meters.gauge("processhub.registry.paused", (hub) -> count(hub, ChildRecord::isPaused),
+                "Paused children of the whole hub");
+    }
+
+    private static void bindSource(Meters meters, String source) {
+        Function<LocalHub, SourceStatus> status = (hub) -> hub.sourceStatuses().getOrDefault(source, SourceStatus.NONE);
+        meters.gauge("processhub.source.failures", (hub) -> status.apply(hub).failedPolls(),
+                "Polls of the source that have failed in a row");
+        meters.gauge("processhub.source.returned", (hub) -> status.apply(hub).returned(),
+                "Children that the last successful poll returned");
+        meters.gauge("processhub.source.rejected", (hub) -> status.apply(hub).rejected(),
+                "Rows of that poll that could not be applied");
+        meters.gauge("processhub.source.kept", (hub) -> status.apply(hub).kept(),
+                "Children that are paused because the source omits them");
     }
 
     private void bindInternals(Meters meters) {

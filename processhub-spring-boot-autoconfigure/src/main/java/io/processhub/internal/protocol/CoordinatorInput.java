@@ -3,6 +3,7 @@ package io.processhub.internal.protocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -10,6 +11,7 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.MemberId;
+import io.processhub.internal.SourceStatus;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
@@ -249,13 +251,29 @@ public sealed interface CoordinatorInput {
     record AddressLost(boolean lost) implements CoordinatorInput {
     }
 
-    /** A child instance has sent its first heartbeat since it became active. */
-    record FirstHeartbeat(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
+    /** An active instance has sent its first heartbeat, or its first for a minute. */
+    record Heartbeat(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
 
     }
 
-    /** The readiness of this member depends on whether children work on it. */
+    /** This member has to prove itself. Must precede the first {@link NodesChanged}. */
     record BeginProbation() implements CoordinatorInput {
+
+    }
+
+    /**
+     * This unproven member has polled a source without applying the result.
+     *
+     * @param returned the children that the source has returned
+     * @param maxOmittedShare the share of the running children that it may omit
+     */
+    record SourceTried(String source, Set<ChildKey> returned, @Nullable String failure,
+            double maxOmittedShare) implements CoordinatorInput {
+
+    }
+
+    /** The status of a source has changed. It is null if this member does not poll it. */
+    record SourceChanged(String source, @Nullable SourceStatus status) implements CoordinatorInput {
 
     }
 

@@ -3,14 +3,14 @@ package io.processhub.internal.protocol;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 import io.processhub.ChildSpec;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.Role;
+import io.processhub.internal.SourceStatus;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes all members use the same strategies while their settings differ, as they do
@@ -35,7 +35,7 @@ public final class EffectiveSettings {
 
     private volatile MovePause pause = MovePause.NONE;
 
-    private Set<String> workedTypes = Set.of();
+    private final Map<String, SourceStatus> sources = new TreeMap<>();
 
     /**
      * Create an instance for a member that has not seen any other member yet.
@@ -53,16 +53,13 @@ public final class EffectiveSettings {
     private void introduce() {
         this.member.membership()
             .profile(this.member.self(), new MemberProfile(this.own.values(), this.pause, this.own.startIntervals(),
-                    this.own.messageLimits(), this.workedTypes));
+                    this.own.messageLimits(), this.sources));
     }
 
-    /** Add child types that have worked on some member to this member's profile. */
-    public void addWorkedTypes(Set<String> types) {
-        if (!this.workedTypes.containsAll(types)) {
-            this.workedTypes = new TreeSet<>(this.workedTypes);
-            this.workedTypes.addAll(types);
-            introduce();
-        }
+    /** Put the status of a source into this member's profile, or remove it. */
+    public void setSourceStatus(String source, @Nullable SourceStatus status) {
+        this.sources.compute(source, (_, _) -> status);
+        introduce();
     }
 
     /** Return the strategies that all members currently use. */

@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+
+import io.processhub.internal.SourceStatus;
 
 /**
  * The information that a member sends in each {@link Message.Hello} in addition to its
@@ -17,17 +18,18 @@ import java.util.TreeMap;
  * @param startIntervals the time between two starts for each child type that the member
  * limits
  * @param limits its limits of messages
- * @param workedTypes the child types that it knows to have worked on any member
+ * @param sources the status of each child source that it polls, by name
  */
 public record MemberProfile(Map<String, String> settings, MovePause pause, Map<String, Duration> startIntervals,
-        List<LimitMessage.Limit> limits, Set<String> workedTypes) {
+        List<LimitMessage.Limit> limits, Map<String, SourceStatus> sources) {
 
     /** The profile of a member that has not sent one. */
-    public static final MemberProfile NONE = new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Set.of());
+    public static final MemberProfile NONE = new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Map.of());
 
     public MemberProfile {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
         startIntervals = Collections.unmodifiableMap(new TreeMap<>(startIntervals));
+        sources = Collections.unmodifiableMap(new TreeMap<>(sources));
     }
 
 }

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.internal.SourceStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +73,10 @@ public final class MembershipView {
 
     private final Map<MemberId, MemberProfile> profiles = new HashMap<>();
 
+    private volatile Map<String, SourceStatus> sources = Map.of();
+
+    private boolean joinedRunningMember;
+
     public MembershipView(Member self) {
         this.self = self;
         this.roster = new Roster(List.of(self));
@@ -91,6 +97,26 @@ public final class MembershipView {
             .removeIf((known) -> !isPresent(known)
                     && this.byNode.values().stream().map(Member::id).noneMatch(known::equals));
         this.profiles.put(id, profile);
+        mergeSources();
+    }
+
+    /**
+     * Return the status of the child sources that any member polls, by name. May be
+     * called from any thread.
+     */
+    public Map<String, SourceStatus> sources() {
+        return this.sources;
+    }
+
+    private void mergeSources() {
+        Map<String, SourceStatus> merged = new TreeMap<>();
+        members().forEach((member) -> profile(member.id()).sources().forEach(merged::putIfAbsent));
+        this.sources = merged;
+    }
+
+    /** Return whether any member was already {@code UP} when this one first saw it. */
+    public boolean hasJoinedRunningMember() {
+        return this.joinedRunningMember;
     }
 
     /** Return when a node last joined. */
@@ -310,6 +336,7 @@ public final class MembershipView {
         if (known != null && !known.id().equals(member.id())) {
             this.departures.add(known.id(), now);
         }
+        this.joinedRunningMember |= member.isUp() && (known == null || !known.id().equals(member.id()));
         this.absent.remove(member.node());
         this.missedOlderNodes.remove(member.node());
         this.departures.markIntroduced(member.id(), this.nodes.contains(member.node()));
@@ -381,6 +408,7 @@ public final class MembershipView {
         this.roster = new Roster(here.isEmpty() ? List.of(this.self) : here);
         this.maxMembers = Math.max(this.maxMembers, members().size());
         this.allNodesKnown = !this.nodes.isEmpty() && silent().isEmpty();
+        mergeSources();
     }
 
 }

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -12,20 +13,23 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.internal.SourceStatus;
 import io.processhub.internal.restart.RestartSummary;
+import io.processhub.internal.restart.WorkStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A message between members. Messages may be lost, delayed, duplicated or reordered, so
  * correctness never depends on the delivery of a single message.
  */
-public sealed interface Message permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse,
-        Message.MoveChild, Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren,
-        Message.ChildrenPrepared, Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest,
-        Message.SyncRequest, Message.SyncEnd, Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled,
-        Message.Watching, Message.Stalls, Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets,
-        Message.StartPermitRequest, Message.StartPermits, Message.PermittedMoves, Message.ActiveFailures, VotingMessage,
-        CallMessage, EntityMessage, ErasureMessage, LimitMessage {
+public sealed interface Message
+        permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse, Message.MoveChild,
+        Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren, Message.ChildrenPrepared,
+        Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest, Message.SyncRequest, Message.SyncEnd,
+        Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled, Message.Watching, Message.Stalls,
+        Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets, Message.StartPermitRequest,
+        Message.StartPermits, Message.PermittedMoves, Message.ActiveFailures, Message.LoanRequest, Message.LoanOffer,
+        VotingMessage, CallMessage, EntityMessage, ErasureMessage, LimitMessage {
 
     /**
      * The protocol number. Members whose numbers differ do not share a cluster. Raise it
@@ -329,8 +333,8 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
      * @param limits its limits of messages, as in {@link MemberProfile}
      */
     record WorkerStatus(Member member, boolean serving, Map<String, List<String>> entityTypes,
-            Map<String, List<String>> childTypes, boolean rejecting,
-            List<LimitMessage.Limit> limits) implements Message {
+            Map<String, List<String>> childTypes, boolean rejecting, List<LimitMessage.Limit> limits,
+            Map<String, SourceStatus> sources) implements Message {
     }
 
     /**
@@ -339,6 +343,26 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
      * @param more whether further buckets differ
      */
     record RegistryBuckets(List<Long> buckets, List<ChildRecord> records, boolean more) implements Message {
+    }
+
+    /**
+     * Sent periodically by an unproven member, to borrow children and to learn how they
+     * work elsewhere.
+     *
+     * @param sentAt the sender's time in milliseconds, which the response repeats
+     * @param wanted the children that are to move to the sender. They replace those of
+     * its previous request.
+     * @param watched the children whose status the response must include
+     */
+    record LoanRequest(MemberId borrower, long sentAt, Set<ChildKey> wanted, Set<ChildKey> watched) implements Message {
+    }
+
+    /**
+     * The response to a {@link LoanRequest}.
+     *
+     * @param children the sender's watched children, and the best few of each type
+     */
+    record LoanOffer(MemberId lender, long requestedAt, Map<ChildKey, WorkStatus> children) implements Message {
     }
 
     /**

@@ -13,11 +13,13 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
+import io.processhub.MemberId;
 import io.processhub.internal.distribution.ReplicaNumbers;
 
 /**
  * Restricts a distribution strategy to the members whose application has a child's type.
- * Usually all members have all types, and the strategy is called only once.
+ * Unproven members are included only if no other member can run the child. Usually all
+ * members are proven and have all types, and the strategy is called only once.
  *
  * @param strategy the delegate
  */
@@ -30,8 +32,14 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
     private static List<Group> groups(Collection<ChildSpec> specs, List<Member> members) {
         List<Group> groups = new ArrayList<>(1);
         Map<String, Group> byType = new HashMap<>();
+        Map<String, Group> provenByType = new HashMap<>();
+        List<Member> proven = proven(members);
         for (ChildSpec spec : specs) {
-            byType.computeIfAbsent(spec.type(), (type) -> group(type, members, groups)).specs().add(spec);
+            boolean restricted = proven.size() < members.size()
+                    && proven.stream().anyMatch((member) -> member.canRun(spec));
+            Group group = restricted ? provenByType.computeIfAbsent(spec.type(), (type) -> group(type, proven, groups))
+                    : byType.computeIfAbsent(spec.type(), (type) -> group(type, members, groups));
+            group.specs().add(spec);
         }
         return groups;
     }
@@ -85,6 +93,16 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
         }
         return perGroup(groups, (group) -> this.strategy.refusals(group.specs(), restricted(group.members(), context)),
                 (spec) -> "no member that accepts children has its type '" + spec.type() + "'");
+    }
+
+    @Override
+    public Map<MemberId, Double> shares(List<Member> members) {
+        List<Member> proven = proven(members);
+        return this.strategy.shares(proven.isEmpty() ? members : proven);
+    }
+
+    private static List<Member> proven(List<Member> members) {
+        return members.stream().filter((member) -> !member.isUnproven()).toList();
     }
 
     /**

@@ -44,6 +44,8 @@ public final class MembershipHandshake {
      */
     private boolean suspectedVoterSet;
 
+    private boolean unproven;
+
     /**
      * Create an instance.
      * @param changed called after members have joined, left or changed
@@ -220,13 +222,27 @@ public final class MembershipHandshake {
     }
 
     /**
-     * Cordon or uncordon this member. When it begins to accept children, also determine
-     * which member it replaces in a rolling upgrade (see {@link Succession}).
+     * Cordon or uncordon this member. When it becomes {@code UP}, also determine which
+     * member it replaces in a rolling upgrade (see {@link Succession}).
      */
     public void cordon(boolean on) {
         List<Member> members = this.member.membership().members();
-        change((self) -> on ? self.withStatus(Member.Status.CORDONED) : self.isUp() ? self
-                : self.withStatus(Member.Status.UP).withPlace(Succession.firstPlaceOf(self, members)));
+        if (on || this.unproven) {
+            change((self) -> self.withStatus(on ? Member.Status.CORDONED : Member.Status.UNPROVEN));
+        }
+        else {
+            change((self) -> self.isUp() ? self
+                    : self.withStatus(Member.Status.UP).withPlace(Succession.firstPlaceOf(self, members)));
+        }
+    }
+
+    /** Set whether this member is {@code UNPROVEN} instead of {@code UP}. */
+    public void setUnproven(boolean unproven) {
+        Member self = this.member.membership().self();
+        this.unproven = unproven;
+        if (unproven ? self.isUp() : self.isUnproven()) {
+            cordon(false);
+        }
     }
 
     /**

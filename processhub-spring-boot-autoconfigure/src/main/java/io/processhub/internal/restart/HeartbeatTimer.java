@@ -8,13 +8,16 @@ import java.time.Duration;
  */
 public final class HeartbeatTimer {
 
+    /** How often the heartbeats of a replica are reported, in milliseconds. */
+    private static final long REPORT_INTERVAL = 60_000;
+
     private final Duration timeout;
 
     private volatile long lastHeartbeat;
 
     private volatile boolean reset;
 
-    private volatile boolean reported;
+    private volatile long reportedAt;
 
     private long silence;
 
@@ -25,20 +28,20 @@ public final class HeartbeatTimer {
     /**
      * Record a heartbeat.
      * @param now the time in milliseconds since 1970
-     * @return whether it is the first one in the replica's current role
+     * @return whether to report it, as the first in the replica's role or for a minute
      */
     public boolean beat(long now) {
-        boolean first = !this.reported;
+        boolean first = Math.abs(now - this.reportedAt) >= REPORT_INTERVAL;
         this.lastHeartbeat = now;
         this.reset = true;
-        this.reported = true;
+        this.reportedAt = first ? now : this.reportedAt;
         return first;
     }
 
     /** Begin a new period, because the replica has to connect again. */
     public void restart() {
         this.reset = true;
-        this.reported = false;
+        this.reportedAt = 0;
     }
 
     /** Return the time of the last heartbeat in milliseconds since 1970, or 0. */

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 
 import io.processhub.ChildKey;
 import io.processhub.Claim;
@@ -23,13 +24,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaCondition {
 
-    /** How long a child without heartbeats must be active to show that it works. */
+    /** How long a child may take to send its first heartbeat before it counts as idle. */
+    public static final Duration STARTING_TIME = Duration.ofSeconds(30);
+
+    /** How long a heartbeat is recent. Only one per minute is reported. */
+    public static final Duration IDLE_TIME = Duration.ofMinutes(2);
+
+    /** How long a child must be active without a failure to show that it works. */
     private static final Duration WORKING_TIME = Duration.ofSeconds(10);
 
     /** The minimum time after which a restarted child is considered to have recovered. */
     private static final Duration RECOVERY = Duration.ofSeconds(2);
 
-    /** A child that fails sooner has not worked, even if it has sent a heartbeat. */
+    /** A run that fails sooner does not reset the backoff, even after a heartbeat. */
     private static final Duration MIN_RUN = Duration.ofSeconds(1);
 
     /**
@@ -63,6 +70,18 @@ public final class ReplicaCondition {
     /** Whether the instance has sent a heartbeat since it became active. */
     private boolean heartbeat;
 
+    /**
+     * Since when the replica has been active without a failure, or {@code null} if it is
+     * not. It outlasts the restart of a child that returns after each round of work.
+     */
+    private @Nullable Instant workingSince;
+
+    /** The last reported heartbeat since that time. */
+    private @Nullable Instant lastHeartbeat;
+
+    /** Whether the last failure has come before the replica had worked. */
+    private boolean failedEarly;
+
     /** Whether the backoff has grown several times, and no instance has started since. */
     private boolean backingOff;
 
@@ -75,6 +94,7 @@ public final class ReplicaCondition {
         this.policy = policy;
         this.role = claim.role();
         this.problem = claim.problem();
+        this.failedEarly = claim.condition() == Condition.FAILING;
     }
 
     private final class Failures {
@@ -134,6 +154,7 @@ public final class ReplicaCondition {
 
     public void up(Instant now, boolean sendsHeartbeats) {
         this.runningSince = now;
+        this.workingSince = Objects.requireNonNullElse(this.workingSince, now);
         this.sendsHeartbeats = sendsHeartbeats;
     }
 
@@ -142,15 +163,19 @@ public final class ReplicaCondition {
         return this.runningSince != null;
     }
 
-    public void heartbeat() {
+    public void heartbeat(Instant now) {
         this.heartbeat = true;
+        this.lastHeartbeat = now;
     }
 
     /** Take the role of a claim. A promoted standby also takes its problem. */
     public void follow(Claim claim, Instant now) {
         if (claim.role() == Role.ACTIVE && this.role == Role.PASSIVE) {
             this.runningSince = isUp() ? now : null;
+            this.workingSince = this.runningSince;
+            this.lastHeartbeat = null;
             this.heartbeat = false;
+            this.failedEarly = claim.condition() == Condition.FAILING;
             this.problem = (claim.problem() != null) ? claim.problem() : this.problem;
             Duration expiry = EXPIRY.plus(this.policy.backoff().max().multipliedBy(2));
             if (this.failures != null
@@ -175,8 +200,14 @@ public final class ReplicaCondition {
     /** Record that the instance has ended by itself, and decide what happens next. */
     public RestartDecision exited(ExitReason reason, Instant now) {
         Duration run = runTime(now);
+        if (isFailure(reason, now)) {
+            this.failedEarly = !hasLasted(now) || needsHeartbeat() && this.lastHeartbeat == null;
+            this.workingSince = null;
+            this.lastHeartbeat = null;
+        }
         // With heartbeats, a run counts as long enough for any policy, or not at all.
-        Instant since = !needsHeartbeat() ? now.minus(run) : hasWorked(now) ? Instant.EPOCH : now;
+        boolean connected = this.heartbeat && hasRunFor(MIN_RUN, now);
+        Instant since = !needsHeartbeat() ? now.minus(run) : connected ? Instant.EPOCH : now;
         failures().last = now;
         RestartDecision decision = history().onExit(reason, since, now);
         String error = decision.errorAfter(reason);
@@ -218,21 +249,37 @@ public final class ReplicaCondition {
     }
 
     /**
-     * Return whether a running instance has shown that it works: by a heartbeat if its
-     * type sends those, and otherwise by the time for which it has been active.
+     * Return whether an instance that ends by itself has failed. A permanent child may
+     * return after each round of its work, unless it returns at once without a heartbeat.
      */
-    public boolean hasWorked(Instant now) {
-        return this.role == Role.ACTIVE
-                && (needsHeartbeat() ? this.heartbeat && hasRunFor(MIN_RUN, now) : hasRunFor(WORKING_TIME, now));
+    public boolean isFailure(ExitReason reason, Instant now) {
+        return reason instanceof ExitReason.Failed || reason instanceof ExitReason.Completed
+                && !RestartHistory.isDone(this.policy, reason) && !hasRecentHeartbeat(now) && !hasRunFor(RECOVERY, now);
     }
 
-    /**
-     * Return whether an instance that ends has worked. A permanent child may return after
-     * each round of its work, and counts as running well if a round is long enough.
-     */
-    public boolean hasWorked(Instant now, ExitReason reason) {
-        return hasWorked(now) || RestartHistory.isDone(this.policy, reason) || reason instanceof ExitReason.Completed
-                && (this.sendsHeartbeats ? this.heartbeat : hasRunFor(RECOVERY, now));
+    /** Return whether the replica has run for the trial time without a failure. */
+    public boolean hasLasted(Instant now) {
+        return hasElapsed(WORKING_TIME, this.workingSince, now);
+    }
+
+    /** Return how well an active replica works. Lenders and borrowers both use this. */
+    public WorkStatus status(Instant now) {
+        boolean lively = this.workingSince != null && (!this.sendsHeartbeats || hasRecentHeartbeat(now));
+        if (lively && hasLasted(now)) {
+            return WorkStatus.WORKING;
+        }
+        if (hasElapsed(STARTING_TIME, this.workingSince, now)) {
+            return WorkStatus.IDLE;
+        }
+        return this.failedEarly ? WorkStatus.FAILING : lively ? WorkStatus.YOUNG : WorkStatus.STARTING;
+    }
+
+    private boolean hasRecentHeartbeat(Instant now) {
+        return this.lastHeartbeat != null && !hasElapsed(IDLE_TIME, this.lastHeartbeat, now);
+    }
+
+    private static boolean hasElapsed(Duration time, @Nullable Instant since, Instant now) {
+        return since != null && !now.isBefore(since.plus(time));
     }
 
     /** Return how long an instance must run to outlast those that have failed. */

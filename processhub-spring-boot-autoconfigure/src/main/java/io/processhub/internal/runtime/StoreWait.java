@@ -1,7 +1,15 @@
 package io.processhub.internal.runtime;
 
+import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Marks a thread that waits for a read or write of the hub's own, or for the connection
@@ -10,30 +18,47 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class StoreWait implements AutoCloseable {
 
-    private static final Set<Thread> WAITING = ConcurrentHashMap.newKeySet();
+    private static final Map<Thread, StoreWait> WAITING = new ConcurrentHashMap<>();
 
     private final Thread thread = Thread.currentThread();
 
-    private final boolean outermost;
+    private final long since = Time.nanos();
 
-    private StoreWait(boolean outermost) {
-        this.outermost = outermost;
+    private final @Nullable ChildKey child;
+
+    private StoreWait(@Nullable ChildKey child) {
+        this.child = child;
     }
 
     /** Mark the current thread until the result is closed. */
     public static StoreWait begin() {
-        return new StoreWait(WAITING.add(Thread.currentThread()));
+        ThreadContext.Identity identity = ThreadContext.current().identity();
+        return begin((identity != null) ? identity.key() : null);
+    }
+
+    /** Mark a thread that waits for a child, and that the hub may not have started. */
+    public static StoreWait begin(@Nullable ChildKey child) {
+        StoreWait wait = new StoreWait(child);
+        WAITING.putIfAbsent(wait.thread, wait);
+        return wait;
     }
 
     public static boolean isWaiting(Thread thread) {
-        return WAITING.contains(thread);
+        return WAITING.containsKey(thread);
+    }
+
+    /** Return the children for which a thread has waited for at least some time. */
+    public static Set<ChildKey> childrenWaitingFor(Duration time) {
+        return WAITING.values()
+            .stream()
+            .filter((wait) -> Time.hasPassed(wait.since + time.toNanos()))
+            .flatMap((wait) -> Stream.ofNullable(wait.child))
+            .collect(Collectors.toSet());
     }
 
     @Override
     public void close() {
-        if (this.outermost) {
-            WAITING.remove(this.thread);
-        }
+        WAITING.remove(this.thread, this);
     }
 
 }

@@ -2,6 +2,7 @@ package io.processhub.internal.runtime;
 
 import java.util.Objects;
 
+import io.processhub.ChildKey;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,8 @@ public record ThreadContext(@Nullable Identity identity, @Nullable Owner owner, 
 
     /** Implemented by {@code mailbox.ChildIdentity}. */
     public interface Identity {
+
+        ChildKey key();
 
     }
 

@@ -3,7 +3,7 @@ package io.processhub.internal.source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -15,6 +15,7 @@ import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.event.HubListener;
+import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.source.ConfiguredChildrenStarter.Starter;
@@ -75,7 +76,8 @@ public final class ChildSources implements HubListener {
      * @param store knows which configured children were stopped before the cluster
      * restarted, or {@code null} if children are not durable
      */
-    public void begin(Hub hub, ProcessHubOperations operations, Starter starter, @Nullable RegistryStore store) {
+    public void begin(Hub hub, ProcessHubOperations operations, Starter starter, @Nullable RegistryStore store,
+            Coordinator coordinator) {
         if (this.firstStart != null) {
             return;
         }
@@ -86,11 +88,11 @@ public final class ChildSources implements HubListener {
         if (!this.configured.isEmpty() || this.settings.stopUnlisted()) {
             begun.add(new SourceLoop(CONFIGURATION, this.configured::stream,
                     mandates.ofConfiguration(this.settings.stopUnlisted()), hub, operations, this.types,
-                    this.settings.withoutRemovalLimit(), this.events));
+                    this.settings.withoutRemovalLimit(), this.events, coordinator));
         }
         this.sources.get()
             .forEach((name, source) -> begun.add(new SourceLoop(name, watched(source), mandates.ofApplication(name),
-                    hub, operations, this.types, this.settings, this.events)));
+                    hub, operations, this.types, this.settings, this.events, coordinator)));
         this.loops = List.copyOf(begun);
     }
 
@@ -129,11 +131,17 @@ public final class ChildSources implements HubListener {
             .forEach((loop) -> loop.poll(request, listener));
     }
 
-    /** Return the current problem of each source that has one, by source name. */
-    public Map<String, String> problems() {
-        Map<String, String> problems = new TreeMap<>();
-        this.loops.forEach((loop) -> loop.problem().ifPresent((problem) -> problems.put(loop.name(), problem)));
-        return problems;
+    /** What the sources need from this member's coordinator. Thread-safe. */
+    public interface Coordinator {
+
+        void post(CoordinatorInput input);
+
+        /** Return whether this member need not prove itself, or has done so. */
+        boolean isProven();
+
+        /** Return the sources that are to be polled without applying their results. */
+        Set<String> doubtedSources();
+
     }
 
     /** Receives the result of a poll on the thread of the source. */

@@ -24,7 +24,7 @@ record PollerElection(Hub hub, ConfiguredMembers configured) {
 
     /**
      * Return the permission to poll a source bean. It belongs to the oldest member of the
-     * oldest application version.
+     * oldest application version, and to an unproven member only if there is no other.
      */
     PollPermission ofApplication(String source) {
         return () -> {
@@ -37,15 +37,16 @@ record PollerElection(Hub hub, ConfiguredMembers configured) {
     Map<String, Member> pollers() {
         Map<String, Member> pollers = new TreeMap<>();
         staying().stream()
-            .sorted(Comparator.comparingLong((member) -> member.application().since()))
+            .sorted(Comparator.comparing(Member::isUnproven)
+                .thenComparingLong((member) -> member.application().since()))
             .forEach((member) -> member.application().sources().forEach((name) -> pollers.putIfAbsent(name, member)));
         return pollers;
     }
 
     /**
      * Return the permission to apply {@code processhub.children}. It belongs to the
-     * oldest member of the newest application version. It does not include starting
-     * missing children, which {@link ConfiguredChildrenStarter} does.
+     * oldest member of the newest proven application version. It does not include
+     * starting missing children, which {@link ConfiguredChildrenStarter} does.
      * @param stopUnlisted whether to stop children that no member lists any more
      */
     PollPermission ofConfiguration(boolean stopUnlisted) {
@@ -56,7 +57,8 @@ record PollerElection(Hub hub, ConfiguredMembers configured) {
                 Member self = PollerElection.this.hub.localMember();
                 return staying().stream()
                     .filter((member) -> member.application().name().equals(self.application().name()))
-                    .min(Comparator.comparingLong((member) -> -member.application().since()))
+                    .min(Comparator.comparing(Member::isUnproven)
+                        .thenComparingLong((member) -> -member.application().since()))
                     .filter((member) -> member.id().equals(self.id()))
                     .isPresent();
             }

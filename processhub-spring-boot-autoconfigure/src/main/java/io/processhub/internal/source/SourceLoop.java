@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,6 +36,8 @@ import io.processhub.StartOptions;
 import io.processhub.internal.chain.Execution;
 import io.processhub.internal.chain.Kind;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.runtime.Threads;
@@ -77,6 +78,12 @@ final class SourceLoop {
 
     private static final int MAX_TIMEOUT_FACTOR = 16;
 
+    /** How often an unproven member checks whether it has to try the source. */
+    private static final Duration TRIAL_CHECK = Duration.ofSeconds(1);
+
+    /** How long it waits before it tries a source again that has kept it unready. */
+    private static final Duration TRIAL_DELAY = Duration.ofSeconds(10);
+
     private final String name;
 
     private final ChildSource source;
@@ -91,7 +98,9 @@ final class SourceLoop {
 
     private final SourceSettings settings;
 
-    private final Consumer<ProcessHubEvent> events;
+    private final ChildSources.Coordinator coordinator;
+
+    private final SourceReport report;
 
     /** Holds a permit for each request to poll before the interval has elapsed. */
     private final Semaphore wakeUps = new Semaphore(1);
@@ -112,21 +121,15 @@ final class SourceLoop {
     /** When children were last started, changed or stopped, oldest first. */
     private final SequencedMap<ChildKey, Long> changedAt = new LinkedHashMap<>();
 
-    /** The problem that was logged last, to avoid repeating it on every poll. */
-    private String reported = "";
-
-    private volatile @Nullable String problem;
-
-    /** The thread of a poll that is taking too long. */
-    private volatile @Nullable Thread blocked;
+    /** When this member may next try the source without applying its result. */
+    private long nextTrial = Time.nanos();
 
     /** Extends the timeout after abandoned polls, in case the source is merely slow. */
     private int timeoutFactor = 1;
 
-    private Set<String> failures = Set.of();
-
     SourceLoop(String name, ChildSource source, PollPermission permission, Hub hub, ProcessHubOperations operations,
-            ChildTypes types, SourceSettings settings, Consumer<ProcessHubEvent> events) {
+            ChildTypes types, SourceSettings settings, Consumer<ProcessHubEvent> events,
+            ChildSources.Coordinator coordinator) {
         this.name = name;
         this.source = source;
         this.permission = permission;
@@ -134,7 +137,8 @@ final class SourceLoop {
         this.operations = operations;
         this.types = types;
         this.settings = settings;
-        this.events = events;
+        this.coordinator = coordinator;
+        this.report = new SourceReport(name, events, coordinator::post);
         this.missing = new MissingChildren(settings);
         this.thread = Threads.virtual("processhub-source-" + name).start(this::run);
     }
@@ -173,19 +177,10 @@ final class SourceLoop {
         }
     }
 
-    /** Return what currently keeps the result of the source from being applied. */
-    Optional<String> problem() {
-        Thread reader = this.blocked;
-        return Optional.ofNullable((reader != null) ? "The source has not returned for more than "
-                + blockedAfter().toSeconds() + " s, at " + Arrays.toString(reader.getStackTrace()) : this.problem);
-    }
-
     private void run() {
         try {
             while (true) {
-                boolean _ = this.wakeUps.tryAcquire(this.missing.nanosUntilNextPoll(Time.nanos()),
-                        TimeUnit.NANOSECONDS);
-                this.wakeUps.drainPermits();
+                awaitNextPoll();
                 Map<Long, ChildSources.PollListener> waiting = Map.copyOf(this.requests);
                 if (isDue()) {
                     respond(waiting, pollSafely());
@@ -195,13 +190,47 @@ final class SourceLoop {
                     // that polls the source.
                     this.requests.keySet().removeAll(waiting.keySet());
                     this.missing.reset();
-                    resolved();
+                    this.report.clear();
                 }
             }
         }
         catch (InterruptedException ex) {
             log.debug("Stopped polling source {}", this.name);
         }
+    }
+
+    private void awaitNextPoll() throws InterruptedException {
+        long due = Time.nanos() + this.missing.nanosUntilNextPoll(Time.nanos());
+        while (!Time.hasPassed(due)) {
+            if (this.coordinator.doubtedSources().contains(this.name) && Time.hasPassed(this.nextTrial)) {
+                tryWithoutApplying();
+            }
+            long left = due - Time.nanos();
+            if (this.wakeUps.tryAcquire(this.coordinator.isProven() ? left : Math.min(left, TRIAL_CHECK.toNanos()),
+                    TimeUnit.NANOSECONDS)) {
+                break;
+            }
+        }
+        this.wakeUps.drainPermits();
+    }
+
+    private void tryWithoutApplying() throws InterruptedException {
+        Set<ChildKey> returned = Set.of();
+        String failure = null;
+        try {
+            returned = readSource().named();
+        }
+        catch (InterruptedException ex) {
+            throw ex;
+        }
+        catch (Exception ex) {
+            failure = FailureText.withRoot(ex);
+            log.warn("Failed to poll source {} on this new member, which stays unready if the source works elsewhere.",
+                    this.name, ex);
+        }
+        this.coordinator
+            .post(new CoordinatorInput.SourceTried(this.name, returned, failure, this.settings.maxStoppedShare()));
+        this.nextTrial = Time.after(TRIAL_DELAY);
     }
 
     private void respond(Map<Long, ChildSources.PollListener> waiting, Outcome outcome) {
@@ -215,7 +244,8 @@ final class SourceLoop {
     }
 
     private boolean isDue() {
-        return this.hub.isAlive() && this.hub.quorum().held() && this.permission.isHeld();
+        return this.hub.isAlive() && this.hub.quorum().held() && this.permission.isHeld()
+                && !this.coordinator.doubtedSources().contains(this.name);
     }
 
     private Outcome pollSafely() throws InterruptedException {
@@ -229,7 +259,7 @@ final class SourceLoop {
         catch (RuntimeException | Error ex) {
             log.error("Failed to process source {}. Its children keep running until a later poll succeeds.", this.name,
                     ex);
-            this.problem = "Processing the source failed: " + ex;
+            this.report.failed("Processing the source failed: " + ex);
             return new Outcome(true, ex.toString());
         }
     }
@@ -249,7 +279,7 @@ final class SourceLoop {
             if (!isDue()) {
                 return Outcome.UNFINISHED;
             }
-            reportProblem(before.size(), before.size(), "the poll failed: " + ex, ex);
+            this.report.pollFailed(before.size(), ex);
             return new Outcome(true, ex.toString());
         }
         Duration taken = Time.since(begun);
@@ -271,7 +301,10 @@ final class SourceLoop {
         Duration timeout = this.settings.timeout().multipliedBy(this.timeoutFactor);
         try {
             if (blockedAfter().compareTo(timeout) < 0 && !reader.join(blockedAfter())) {
-                this.blocked = reader;
+                if (isDue()) {
+                    this.report.blocked("The source has not returned for more than " + blockedAfter().toSeconds()
+                            + " s, at " + Arrays.toString(reader.getStackTrace()));
+                }
                 log.warn(
                         "Source {} has not returned for {} s. Its children stay as they are, and the poll is abandoned after {} s"
                                 + " (processhub.sources.timeout).",
@@ -294,7 +327,7 @@ final class SourceLoop {
         }
         finally {
             poll.cancel(true);
-            this.blocked = null;
+
         }
     }
 
@@ -342,7 +375,7 @@ final class SourceLoop {
             log.info("Source {} returned {} children: {} started, {} changed, {} stopped", this.name,
                     answer.specs().size(), started, changed, stopped);
         }
-        report(errors);
+        reportApplied(answer, errors);
         Long now = Time.nanos();
         gone.forEach((key) -> this.changedAt.putLast(key, now));
         difference.changed().forEach((spec) -> this.changedAt.putLast(spec.key(), now));
@@ -401,10 +434,10 @@ final class SourceLoop {
             return expired;
         }
         if (this.missing.areTooMany(removed.size() - expired.size(), before.size())) {
-            reportProblem(before.size(), removed.size() - expired.size(), describeKept(), null);
+            this.report.omitted(before.size(), removed.size() - expired.size(), describeKept());
         }
         else {
-            resolved();
+            this.report.resolved();
         }
         return expired;
     }
@@ -423,7 +456,7 @@ final class SourceLoop {
             String next = (stops && this.settings.maxStoppedShare() == 0) ? "; stop the missing children manually"
                     : "; a child is " + (stops ? "stopped" : "paused") + " when it is missing from "
                             + MissingChildren.CONFIRMATIONS + " polls in a row";
-            reportProblem(all, gone.size() - confirmed.size(), reason + next, null);
+            this.report.omitted(all, gone.size() - confirmed.size(), reason + next);
         }
         return confirmed;
     }
@@ -458,33 +491,6 @@ final class SourceLoop {
         });
     }
 
-    private void resolved() {
-        this.problem = null;
-        this.reported = "";
-    }
-
-    /**
-     * Report that a poll failed or that missing children are not stopped yet. The log
-     * message and the event are repeated only if the problem changes.
-     */
-    private void reportProblem(int all, int missing, String reason, @Nullable Throwable failure) {
-        this.problem = (failure != null) ? "The poll failed: " + failure
-                : missing + " children are not stopped yet: " + reason;
-        String said = missing + ": " + ((failure != null) ? failure.getClass() : reason.replaceAll("\\d+", ""));
-        if (!said.equals(this.reported)) {
-            this.reported = said;
-            if (failure != null) {
-                log.warn("Failed to poll source {}. Its {} children keep running, and the hub will poll again.",
-                        this.name, all, failure);
-            }
-            else {
-                log.warn("Source {} omitted {} of its children, which are not stopped yet: {}", this.name, missing,
-                        reason);
-            }
-            this.events.accept(new ProcessHubEvent.SourceDoubted(this.name, all, missing, reason));
-        }
-    }
-
     private int stop(List<ChildKey> keys, List<ChildError> errors) throws InterruptedException {
         return inBatches(keys.stream().map(ChildKey::value).toList(),
                 (ids) -> new Requester(Ending.SOURCE_PREFIX + this.name, null).run(() -> this.operations.stopAll(ids)),
@@ -515,18 +521,17 @@ final class SourceLoop {
         }
     }
 
-    /** Log the errors that the previous poll did not already log. */
-    private void report(List<ChildError> errors) {
-        List<String> said = errors.stream()
-            .filter((error) -> !(error instanceof ChildError.AlreadyExists))
-            .map(ChildError::message)
+    private void reportApplied(SourceSnapshot answer, List<ChildError> errors) {
+        List<ChildRecord> omitted = this.hub.registry()
+            .withMetadata(ChildSource.METADATA, this.name)
+            .stream()
+            .filter((row) -> !answer.named().contains(row.key()))
             .toList();
-        List<String> updates = said.stream().filter((message) -> !this.failures.contains(message)).toList();
-        this.failures = new HashSet<>(said);
-        if (!updates.isEmpty()) {
-            log.warn("Source {}: Failed to start, update or stop {} children: {}", this.name, said.size(),
-                    String.join("; ", updates.subList(0, Math.min(3, updates.size()))));
-        }
+        this.report.applied(answer.named().size(), (int) omitted.stream().filter((row) -> !row.isPaused()).count(),
+                (int) omitted.stream()
+                    .filter((row) -> row.spec().metadata().containsKey(MissingChildren.SINCE))
+                    .count(),
+                errors);
     }
 
 }

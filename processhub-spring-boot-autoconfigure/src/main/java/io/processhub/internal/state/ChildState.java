@@ -285,7 +285,7 @@ public final class ChildState {
             keyCount = this.flushedKeys;
             long awaited = this.writer.required();
             String problem;
-            try (StoreWait _ = StoreWait.begin()) {
+            try (StoreWait _ = StoreWait.begin(key())) {
                 if (inline) {
                     this.writer.sendInline();
                 }

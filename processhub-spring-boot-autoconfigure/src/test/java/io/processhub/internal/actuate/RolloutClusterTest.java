@@ -5,12 +5,17 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildContext;
+import io.processhub.ChildKey;
 import io.processhub.ChildProcess;
+import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.HubEntity;
 import io.processhub.HubProcess;
@@ -21,14 +26,19 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TestDatabase;
 import io.processhub.support.WebMember;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.util.Assert;
 
@@ -46,8 +56,16 @@ class RolloutClusterTest {
 
     private static final int CHILDREN = 12;
 
-    /** Outlasts the second after which a child with heartbeats has worked. */
-    private static final Duration WORK = Duration.ofMillis(1500);
+    /** Outlasts the 10 s after which a child has worked. */
+    private static final Duration TRIAL = Duration.ofSeconds(13);
+
+    /** The versions on which a child has been created. */
+    private static final Set<String> TRIED = ConcurrentHashMap.newKeySet();
+
+    private static final Semaphore RELEASE = new Semaphore(0);
+
+    /** The only child that fails under the defect {@code one-throws}. */
+    private static final AtomicReference<@Nullable ChildKey> UNLUCKY = new AtomicReference<>();
 
     /** The version on which each child is connected. */
     private static final Map<String, String> CONNECTED = new ConcurrentHashMap<>();
@@ -64,41 +82,148 @@ class RolloutClusterTest {
     @BeforeEach
     void restoreUpstream() {
         upstreamDown = false;
+        TRIED.clear();
+        UNLUCKY.set(null);
+        RELEASE.drainPermits();
+    }
+
+    @AfterEach
+    void releaseStuckChildren() {
+        RELEASE.release(1000);
     }
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({ "throws, 1", "hangs, 2", "cannot-be-built, 1", "returns, 2" })
-    void brokenSuccessorIsNeverReadyAndTakesOnlyThreeChildren(String defect, int replicas) {
-        WebMember old = startWorking("1", replicas, GATED);
+    @CsvSource({ "throws, 12, 1", "throws, 1, 1", "throws-late, 12, 1", "one-throws, 12, 1", "hangs, 12, 2",
+            "cannot-be-built, 12, 1", "returns, 12, 2" })
+    void brokenSuccessorIsNeverReadyAndItsChildrenReturn(String defect, int children, int replicas) {
+        WebMember old = startWorking("1", children, replicas, GATED);
+        await().during(TRIAL).until(() -> CONNECTED.size() == children);
 
         WebMember broken = start("2", defect, GATED);
 
-        await().until(() -> reason(broken).contains("3 of the 3 here are parked or keep failing"));
-        assertThat(isReady(broken)).isFalse();
-        assertThat(reason(broken)).contains("type 'connection'");
-        assertThat(CONNECTED).hasSize(CHILDREN - 3);
+        assertHalts(broken, "2", children);
+        assertThat(reason(broken)).contains("type 'connection'", "failed in its trial");
         assertThat(isReady(old)).isTrue();
+        assertThat(old.hub().members()).last().extracting((member) -> member.status().name()).isEqualTo("UNPROVEN");
+    }
 
-        broken.close();
-        await().until(() -> CONNECTED.size() == CHILDREN);
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = { "1", "" })
+    void haltedMemberReceivesNoNewChildrenAndNoneOfAMemberThatLeaves(String version) {
+        WebMember leaving = startWorking(version, CHILDREN, 1, GATED);
+        WebMember staying = start(version, "none", GATED);
+        await().until(() -> isReady(staying));
+        TRIED.clear();
+        WebMember broken = start(version.isEmpty() ? "" : "2", "throws", GATED);
+        await().until(() -> !TRIED.isEmpty());
+
+        startChildren(staying, CHILDREN, 3 * CHILDREN, 1);
+        IntStream.range(0, 40).forEach((i) -> staying.hub().entity(CounterApi.class, "e" + i).next());
+        leaving.close();
+
+        await().until(() -> CONNECTED.size() == 3 * CHILDREN);
+        await().during(TRIAL).until(() -> !isReady(broken) && CONNECTED.size() >= 3 * CHILDREN - 3);
+        assertThat(broken.get("/metrics/processhub.entities.active").body().at("/measurements/0/value").asDouble(1))
+            .isZero();
     }
 
     @Tag("long")
     @Test
-    void brokenMemberWithoutAVersionIsNotReadyBesideWorkingEntities() {
-        WebMember old = startWorking("", 1, GATED);
+    void rolloutDirectlyAfterTheStartOfChildrenWithoutHeartbeatsIsChecked() {
+        WebMember old = start("1", "none", GATED);
+        await().until(() -> isReady(old));
+        old.hub().start(ChildSpec.of("c0", "plain", null)).join().orThrow();
 
-        WebMember broken = start("", "throws", GATED);
+        assertHalts(start("2", "throws", GATED), "2", 1);
+    }
 
-        IntStream.range(0, 40).forEach((i) -> old.hub().entity(CounterApi.class, "e" + i).next());
-        await().until(() -> reason(broken).contains("keep failing. Error"));
-        assertThat(isReady(broken)).isFalse();
+    @Tag("long")
+    @Test
+    void secondBrokenReleaseDoesNotSkipTheChildThatTheFirstHolds() {
+        startWorking("1", 1, 1, GATED, "test.timeout=15s");
+        await().during(TRIAL).until(() -> CONNECTED.size() == 1);
+        WebMember first = start("2", "hangs", GATED, "test.timeout=15s");
+        await().until(() -> TRIED.contains("2"));
+
+        WebMember second = start("3", "throws", GATED);
+
+        await().failFast(() -> isReady(second)).until(() -> TRIED.contains("3"));
+        assertHalts(second, "3", 1);
+        assertThat(isReady(first)).isFalse();
+    }
+
+    @Tag("long")
+    @Test
+    void fixForAChildThatIgnoresItsInterruptBecomesReady() {
+        WebMember old = start("1", "ignores-interrupt", GATED);
+        await().until(() -> isReady(old));
+        old.hub().start(ChildSpec.of("c0", "plain", null)).join().orThrow();
+        await().during(TRIAL).until(() -> TRIED.contains("1"));
+
+        WebMember fix = start("2", "none", GATED);
+
+        await().until(() -> isReady(fix));
+        RELEASE.release(1000);
+        old.close();
+        await().until(() -> "2".equals(CONNECTED.get("c0")));
+    }
+
+    @Tag("long")
+    @Test
+    void idleChildrenDoNotDelayAHealthyRelease() {
+        startWorking("1", CHILDREN, 1, GATED, "test.timeout=1h", "test.idle=c0,c1,c10,c11,c2");
+        await().during(TRIAL).until(() -> CONNECTED.size() == CHILDREN);
+
+        WebMember next = start("2", "none", GATED, "test.timeout=1h", "test.idle=c0,c1,c10,c11,c2");
+
+        await().until(() -> isReady(next));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0  | omits 12 of its 12 running children
+            -1 | fails on this member
+            """)
+    void brokenSourceHaltsTheReleaseUnlessItsRemovalsAreAllowed(int rows, String reason) {
+        start("1", "none", GATED, "test.rows=" + CHILDREN);
+        await().during(TRIAL).until(() -> CONNECTED.size() == CHILDREN);
+
+        WebMember broken = start("2", "none", GATED, "test.rows=" + rows);
+
+        await().until(() -> TRIED.contains("2"));
+        await().during(TRIAL).until(() -> !isReady(broken));
+        assertThat(reason(broken)).startsWith("source 'sites'").contains(reason);
+        assertThat(reason(broken).contains("processhub.sources.max-stopped-share")).isEqualTo(rows == 0);
+        assertThat(CONNECTED).hasSize(CHILDREN);
+        broken.close();
+        WebMember allowed = start("3", "none", GATED, "test.rows=0", "processhub.sources.max-stopped-share=1");
+        await().until(() -> isReady(allowed));
+    }
+
+    @Tag("long")
+    @Test
+    void sourceThatFailsEverywhereDoesNotHaltTheRelease() {
+        WebMember old = start("1", "none", GATED, "test.rows=-1");
+        await().until(() -> isReady(old));
+
+        WebMember next = start("2", "none", GATED, "test.rows=-1");
+
+        await().until(() -> isReady(next));
+    }
+
+    /** Check that a member tries children, stays unready, and gives them back. */
+    private static void assertHalts(WebMember broken, String version, int children) {
+        await().failFast(() -> isReady(broken)).until(() -> TRIED.contains(version));
+        await().failFast(() -> isReady(broken)).during(TRIAL).until(() -> CONNECTED.size() >= children - 3);
+        await().failFast(() -> isReady(broken)).until(() -> Collections.frequency(CONNECTED.values(), "1") == children);
     }
 
     @Test
     void healthySuccessorBecomesReadyStaysReadyInAnOutageAndEachChildMovesOnce() {
-        WebMember old = startWorking("1", 1, GATED);
+        WebMember old = startWorking("1", CHILDREN, 1, GATED);
 
         WebMember next = start("2", "none", GATED);
 
@@ -114,7 +239,7 @@ class RolloutClusterTest {
     @Tag("long")
     @Test
     void fixCanBeDeployedDuringAnOutage() {
-        WebMember old = startWorking("1", 1, GATED);
+        WebMember old = startWorking("1", CHILDREN, 1, GATED);
         upstreamDown = true;
         await().until(() -> failing(old) == CHILDREN);
 
@@ -126,7 +251,7 @@ class RolloutClusterTest {
     @Tag("long")
     @Test
     void outsideTheReadinessGroupOnlyFailuresOfAnUnprovenTypeCount() {
-        WebMember old = startWorking("1", 1);
+        WebMember old = startWorking("1", CHILDREN, 1);
         WebMember broken = start("2", "throws");
         assertThat(broken.get("/health/processHub").status()).isEqualTo(200);
         assertThat(CONNECTED).hasSize(CHILDREN);
@@ -140,7 +265,7 @@ class RolloutClusterTest {
     @Tag("long")
     @Test
     void failingShareOfZeroTurnsTheRuleOff() {
-        startWorking("1", 1, GATED);
+        startWorking("1", CHILDREN, 1, GATED);
 
         WebMember broken = start("2", "throws", GATED, "management.health.processhub.failing-share=0");
 
@@ -148,21 +273,25 @@ class RolloutClusterTest {
         assertThat(CONNECTED).hasSize(CHILDREN);
     }
 
-    private WebMember startWorking(String version, int replicas, String... properties) {
+    private WebMember startWorking(String version, int children, int replicas, String... properties) {
         WebMember first = start(version, "none", properties);
         for (int i = 1; i < replicas; i++) {
             start(version, "none", properties);
         }
         await().until(() -> first.hub().quorum().held()
                 && first.hub().members().stream().filter(Member::isUp).count() == replicas);
-        first.hub()
-            .startAll(IntStream.range(0, CHILDREN)
-                .mapToObj((i) -> ChildSpec.of("c" + i, Feed.class).replicas(replicas))
+        startChildren(first, 0, children, replicas);
+        await().until(() -> CONNECTED.size() == children);
+        return first;
+    }
+
+    private static void startChildren(WebMember member, int from, int to, int replicas) {
+        member.hub()
+            .startAll(IntStream.range(from, to)
+                .mapToObj((i) -> ChildSpec.of("c" + i, "connection", null).replicas(replicas))
                 .toList())
             .join()
             .orThrow();
-        await().during(WORK).until(() -> CONNECTED.size() == CHILDREN);
-        return first;
     }
 
     private WebMember start(String version, String defect, String... properties) {
@@ -186,19 +315,41 @@ class RolloutClusterTest {
         return member.get("/health/processHub/default").body().at("/details/failing/count").asInt(0);
     }
 
-    @Import({ TestApplications.Database.class, Feed.class, Counter.class })
+    @Import({ TestApplications.Database.class, Feed.class, PlainFeed.class, Counter.class })
     static class Application {
+
+        @Bean
+        @ConditionalOnProperty("test.rows")
+        ChildSource sites(@Value("${test.rows}") int rows) {
+            return () -> {
+                Assert.state(rows >= 0, "No such column");
+                return IntStream.range(0, rows).mapToObj((i) -> ChildSpec.of("c" + i, "connection", null));
+            };
+        }
 
     }
 
-    @HubProcess(value = "connection", heartbeatTimeout = "1s")
+    @HubProcess("plain")
+    static class PlainFeed extends Feed {
+
+        PlainFeed(@Value("${spring.application.version}") String version, @Value("${test.defect}") String defect) {
+            super(version, defect);
+        }
+
+    }
+
+    @HubProcess(value = "connection", heartbeatTimeout = "${test.timeout:1s}")
     static class Feed implements ChildProcess<Void> {
 
         private final String version;
 
         private final String defect;
 
+        @Value("${test.idle:}")
+        private List<String> idle;
+
         Feed(@Value("${spring.application.version}") String version, @Value("${test.defect}") String defect) {
+            TRIED.add(version);
             Assert.state(!defect.equals("cannot-be-built"), "The driver is missing");
             this.version = version;
             this.defect = defect;
@@ -210,6 +361,10 @@ class RolloutClusterTest {
                 child.awaitActiveRole();
                 switch (this.defect) {
                     case "throws" -> throw new IOException("Unknown protocol");
+                    case "ignores-interrupt" -> {
+                        RELEASE.acquireUninterruptibly();
+                        return;
+                    }
                     case "hangs" -> new CountDownLatch(1).await();
                     case "returns" -> {
                         return;
@@ -220,12 +375,16 @@ class RolloutClusterTest {
         }
 
         private void receive(ChildContext<Void> child) throws Exception {
+            boolean unlucky = this.defect.equals("one-throws")
+                    && child.key().equals(UNLUCKY.updateAndGet((first) -> (first != null) ? first : child.key()));
             try {
-                while (child.isActive() && child.role() == Role.ACTIVE) {
-                    if (upstreamDown) {
+                for (int round = 0; child.isActive() && child.role() == Role.ACTIVE; round++) {
+                    if (upstreamDown || unlucky || this.defect.equals("throws-late") && round == 60) {
                         throw new IOException("Connection refused");
                     }
-                    child.heartbeat();
+                    if (!this.idle.contains(child.key().value())) {
+                        child.heartbeat();
+                    }
                     CONNECTED.put(child.key().value(), this.version);
                     child.sleep(Duration.ofMillis(50));
                 }

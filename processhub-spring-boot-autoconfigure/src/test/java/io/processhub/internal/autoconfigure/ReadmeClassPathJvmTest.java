@@ -57,7 +57,8 @@ class ReadmeClassPathJvmTest {
                 "server.address=127.0.0.1", "server.port=0",
                 "management.endpoints.web.exposure.include=health,metrics,processhub");
 
-        // The verifier loads classes that the code only mentions, such as caught exceptions.
+        // The verifier loads classes that the code only mentions, such as caught
+        // exceptions.
         TestJvm.Builder builder = TestJvm.of(Application.class).options("-XX:+BytecodeVerificationRemote");
 
         try (TestJvm jvm = builder.classPath(classPath).start(properties)) {

@@ -3,7 +3,6 @@ package io.processhub.internal.coordination;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
@@ -45,7 +44,7 @@ class StartLimitsTest {
     void meetIssuer() {
         this.one.nodes(A, B);
         this.one.receive(new Message.Hello(B, true, false, false, true, new MemberProfile(Map.of(), MovePause.NONE,
-                Map.of("worker", Duration.ofSeconds(1)), List.of(), Set.of()), false));
+                Map.of("worker", Duration.ofSeconds(1)), List.of(), Map.of()), false));
     }
 
     @Test
@@ -96,7 +95,7 @@ class StartLimitsTest {
             .receive(
                     new Message.Hello(
                             B.withStatus(Member.Status.DRAINING), true, false, false, true, new MemberProfile(Map.of(),
-                                    MovePause.NONE, Map.of("worker", Duration.ofSeconds(1)), List.of(), Set.of()),
+                                    MovePause.NONE, Map.of("worker", Duration.ofSeconds(1)), List.of(), Map.of()),
                             false));
         pass(1);
         assertThat(this.one.take(Effect.StartChild.class).size()
@@ -115,7 +114,7 @@ class StartLimitsTest {
         CoordinatorHarness.ownedBy(A, 10, A, B, C).forEach((spec) -> assign(spec, null));
         this.one.nodes(C, A, B);
         this.one.receive(new Message.Hello(C, true, false, false, true,
-                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Set.of()), false));
+                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Map.of()), false));
         assertThat(permit(2)).hasSize(1);
         assertThat(this.one.endStopped()).hasSize(1);
     }
@@ -167,7 +166,7 @@ class StartLimitsTest {
         permit(1);
         this.one.nodes(C, A, B);
         this.one.receive(new Message.Hello(C, true, false, false, true,
-                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Set.of()), false));
+                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Map.of()), false));
         assertThat(this.one.take(Effect.StopChild.class)).as("before the move has a permit").isEmpty();
         permit(1);
         assertThat(this.one.endStopped()).hasSize(1);

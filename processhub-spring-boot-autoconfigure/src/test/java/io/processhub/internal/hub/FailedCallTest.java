@@ -58,8 +58,8 @@ class FailedCallTest {
     @Test
     void callerReceivesCausesAndStackTraceIsLoggedOnce(CapturedOutput output) throws Exception {
         StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("reader-7", "reader", null),
-                StandaloneChildRunner.Bean.of(new BrokenReader(), BrokenReader.class), Role.ACTIVE, null, null, List.of(),
-                Time.WALL);
+                StandaloneChildRunner.Bean.of(new BrokenReader(), BrokenReader.class), Role.ACTIVE, null, null,
+                List.of(), Time.WALL);
         child.start();
         Reader reader = child.client(Reader.class);
         for (int i = 0; i < 3; i++) {
@@ -80,8 +80,8 @@ class FailedCallTest {
     @Tag("variation")
     void hugeExceptionMessageIsTruncated() throws Exception {
         StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("reader-8", "reader", null),
-                StandaloneChildRunner.Bean.of(new BrokenReader(), BrokenReader.class), Role.ACTIVE, null, null, List.of(),
-                Time.WALL);
+                StandaloneChildRunner.Bean.of(new BrokenReader(), BrokenReader.class), Role.ACTIVE, null, null,
+                List.of(), Time.WALL);
         child.start();
         Reader reader = child.client(Reader.class);
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> reader.reject(1_000_000))

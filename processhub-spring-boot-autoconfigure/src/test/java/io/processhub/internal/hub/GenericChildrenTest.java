@@ -50,8 +50,8 @@ class GenericChildrenTest {
     private static final Mail MAIL = new Mail(new UUID(1, 2), new BigDecimal("1.50"));
 
     private final StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("a", "mails", List.of(MAIL)),
-            StandaloneChildRunner.Bean.of(new MailStore(), MailStore.class), Role.ACTIVE, Map.of(MAIL.id(), MAIL),
-            null, List.of(), Time.WALL);
+            StandaloneChildRunner.Bean.of(new MailStore(), MailStore.class), Role.ACTIVE, Map.of(MAIL.id(), MAIL), null,
+            List.of(), Time.WALL);
 
     private final Mails mails = this.child.client(Mails.class);
 

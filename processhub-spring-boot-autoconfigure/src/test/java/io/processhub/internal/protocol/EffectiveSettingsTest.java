@@ -3,7 +3,6 @@ package io.processhub.internal.protocol;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 import io.processhub.ChildSpec;
 import io.processhub.Member;
@@ -43,7 +42,7 @@ class EffectiveSettingsTest {
         MembershipView directory = this.member.membership();
         directory.nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(eldest.node(), A.node())), Instant.EPOCH);
         directory.introduce(eldest, Instant.EPOCH);
-        directory.profile(eldest.id(), new MemberProfile(settings, MovePause.NONE, Map.of(), List.of(), Set.of()));
+        directory.profile(eldest.id(), new MemberProfile(settings, MovePause.NONE, Map.of(), List.of(), Map.of()));
         this.effectiveSettings.membersChanged();
         return this.member.outbox()
             .take((rows) -> List.of())
@@ -92,7 +91,7 @@ class EffectiveSettingsTest {
         this.effectiveSettings.pauseMoves(true);
         assertThat(logged()).singleElement().asString().contains("Moves are paused");
         assertThat(this.effectiveSettings.mergePause(
-                new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), Map.of(), List.of(), Set.of())))
+                new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), Map.of(), List.of(), Map.of())))
             .isTrue();
         assertThat(this.effectiveSettings.areMovesPaused()).isTrue();
         assertThat(logged()).isEmpty();
@@ -102,10 +101,10 @@ class EffectiveSettingsTest {
     @Test
     void endedPauseIsNotLogged() {
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), Map.of(), List.of(), Set.of()))).isTrue();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), Map.of(), List.of(), Map.of()))).isTrue();
         assertThat(logged()).isEmpty();
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), Map.of(), List.of(), Set.of()))).isFalse();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), Map.of(), List.of(), Map.of()))).isFalse();
         assertThat(this.effectiveSettings.areMovesPaused()).isFalse();
     }
 

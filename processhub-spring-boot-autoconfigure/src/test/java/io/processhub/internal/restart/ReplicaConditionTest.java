@@ -31,43 +31,49 @@ class ReplicaConditionTest {
     /** A number lets that many seconds pass. A new instance follows each exit at once. */
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """
-            # type     | events                              | condition  | has worked
-            plain      | 9                                   | HEALTHY    | false
-            plain      | 10                                  | HEALTHY    | true
-            plain      | fail 1                              | RECOVERING | false
-            plain      | fail 2                              | HEALTHY    | false
-            plain      | return 1                            | RECOVERING | false
-            plain      | fail fail                           | RECOVERING | false
-            plain      | fail fail fail                      | FAILING    | false
-            plain      | return return return                | FAILING    | false
-            plain      | 5 return 5 return 5 return 5 return | RECOVERING | false
-            plain      | 60 fail 60 fail 60 fail 119         | FAILING    | true
-            plain      | 60 fail 60 fail 60 fail 120         | HEALTHY    | true
-            plain      | 130 fail 130 fail 130 fail 259      | RELAPSING  | true
-            plain      | 130 fail 130 fail 130 fail 260      | HEALTHY    | true
-            plain      | 130 fail 130 fail 130 fail fail     | FAILING    | false
-            plain      | 130 fail 600 fail 130 fail          | RECOVERING | false
-            heartbeats | 60                                  | HEALTHY    | false
-            heartbeats | beat                                | HEALTHY    | false
-            heartbeats | beat 1                              | HEALTHY    | true
-            heartbeats | fail 60                             | RECOVERING | false
-            heartbeats | fail beat 2                         | HEALTHY    | true
-            heartbeats | beat 1 fail 1                       | RECOVERING | false
-            heartbeats | 300 fail 300 fail 300 fail          | FAILING    | false
-            heartbeats | beat fail beat fail beat fail       | FAILING    | false
-            heartbeats | beat 1 fail beat 1 fail beat 1 fail | RELAPSING  | false
-            standby    | 60                                  | HEALTHY    | false
-            standby    | 60 promote 9                        | HEALTHY    | false
-            standby    | 60 promote 10                       | HEALTHY    | true
-            standby    | fail fail fail                      | FAILING    | false
-            standby    | fail fail promote fail              | RECOVERING | false
+            # type     | events                              | condition  | status
+            plain      | 9                                   | HEALTHY    | YOUNG
+            plain      | 10                                  | HEALTHY    | WORKING
+            plain      | fail 1                              | RECOVERING | FAILING
+            plain      | fail 2                              | HEALTHY    | FAILING
+            plain      | fail 10                             | HEALTHY    | WORKING
+            plain      | 10 fail                             | RECOVERING | YOUNG
+            plain      | return 1                            | RECOVERING | FAILING
+            plain      | fail fail                           | RECOVERING | FAILING
+            plain      | fail fail fail                      | FAILING    | FAILING
+            plain      | return return return                | FAILING    | FAILING
+            plain      | 5 return 5 return 5 return 5 return | RECOVERING | WORKING
+            plain      | 60 fail 60 fail 60 fail 119         | FAILING    | WORKING
+            plain      | 60 fail 60 fail 60 fail 120         | HEALTHY    | WORKING
+            plain      | 130 fail 130 fail 130 fail 259      | RELAPSING  | WORKING
+            plain      | 130 fail 130 fail 130 fail 260      | HEALTHY    | WORKING
+            plain      | 130 fail 130 fail 130 fail fail     | FAILING    | FAILING
+            plain      | 130 fail 600 fail 130 fail          | RECOVERING | YOUNG
+            heartbeats | 29                                  | HEALTHY    | STARTING
+            heartbeats | 60                                  | HEALTHY    | IDLE
+            heartbeats | beat                                | HEALTHY    | YOUNG
+            heartbeats | beat 10                             | HEALTHY    | WORKING
+            heartbeats | beat 120                            | HEALTHY    | IDLE
+            heartbeats | beat 120 beat                       | HEALTHY    | WORKING
+            heartbeats | fail 60                             | RECOVERING | IDLE
+            heartbeats | fail beat 2                         | HEALTHY    | FAILING
+            heartbeats | beat 1 fail 1                       | RECOVERING | FAILING
+            heartbeats | 300 fail 300 fail 300 fail          | FAILING    | FAILING
+            heartbeats | beat fail beat fail beat fail       | FAILING    | FAILING
+            heartbeats | beat 1 fail beat 1 fail beat 1 fail | RELAPSING  | FAILING
+            standby    | 60                                  | HEALTHY    | WORKING
+            standby    | 60 promote 9                        | HEALTHY    | YOUNG
+            standby    | 60 promote 10                       | HEALTHY    | WORKING
+            standby    | fail fail fail                      | FAILING    | FAILING
+            standby    | fail fail promote fail              | RECOVERING | FAILING
             """)
-    void conditionFollowsFromStartsHeartbeatsAndExits(String type, String events, Condition expected, boolean worked) {
+    void conditionFollowsFromStartsHeartbeatsAndExits(String type, String events, Condition expected,
+            WorkStatus status) {
         boolean heartbeats = type.equals("heartbeats");
         ReplicaCondition replica = start(type.equals("standby") ? ACTIVE.with(Role.PASSIVE) : ACTIVE, heartbeats);
         for (String event : events.split(" ", -1)) {
             switch (event) {
-                case "beat" -> replica.heartbeat();
+                case "beat" -> replica.heartbeat(this.now);
                 case "promote" -> replica.follow(ACTIVE, this.now);
                 case "fail" -> restart(replica, new ExitReason.Failed("boom"), heartbeats);
                 case "return" -> restart(replica, new ExitReason.Completed(), heartbeats);
@@ -76,7 +82,7 @@ class ReplicaConditionTest {
             replica.tryRecover(this.now);
         }
         assertThat(conditionOf(replica)).isEqualTo(expected);
-        assertThat(replica.hasWorked(this.now)).as("has worked").isEqualTo(worked);
+        assertThat(replica.status(this.now)).isEqualTo(status);
     }
 
     @Test

@@ -61,7 +61,7 @@ final class ConvergenceAudit {
             assertThat(node.running().keySet()).as("children that hang on " + node.name())
                 .noneMatch((key) -> node.children().find(key).isHanging());
             if (this.setup.hasProbation() && !node.isProven()) {
-                throw new AssertionError(node.name() + " is healthy, but never becomes ready");
+                throw new AssertionError(node.name() + " is healthy, but never becomes ready: " + node.objection());
             }
             Set<ChildKey> unused = new TreeSet<>(node.grants());
             unused.removeAll(node.running().keySet());

@@ -79,8 +79,14 @@ enum Mutant {
     /** A child that sends no heartbeat keeps running. */
     SILENCE_IGNORED(RunKind.PRESET, "HeartbeatTimer", Change.NO, "advance"),
 
-    /** A successor requests no children, and is ready without any. */
-    READY_WITHOUT_PROBES(RunKind.PRESET, "Probation", Change.NO, "requestProbes"),
+    /** A successor is ready although no child has worked on it. */
+    READY_WITHOUT_TRIAL(RunKind.PRESET, "TypeTrials", Change.NO, "objection"),
+
+    /** A member receives its share of the children before it has proved itself. */
+    UNPROVEN_MEMBER_IS_UP(RunKind.PRESET, "Probation", Change.NO, "isUnproven"),
+
+    /** A borrowed child that fails restarts on the unproven member. */
+    FAILED_LOAN_STAYS(RunKind.PRESET, "Probation", Change.NO, "exiting"),
 
     /** The arbiter replaces its record without checking the expected record number. */
     ARBITER_SKIPS_COMPARE(RunKind.WITH_ARBITER, "SimArbiter", Change.YES, "isCurrent"),

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import io.processhub.ChildRecord;
 import io.processhub.RestartPolicy;
 import io.processhub.internal.quorum.LoneVoterArbiter;
+import io.processhub.internal.simulation.SimUpstream.Behavior;
 import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;
 
@@ -37,7 +38,7 @@ final class PresetRun {
 
         BOUNDED_LOAD, HOT_SWAP, HANDOVER, REPLICAS, START_LIMIT, RESTART_LIMIT, DIFFERENT_SETTINGS, PAUSES, CHANGES,
         STOPS, RESTARTS, OPERATORS, AWAITED_STARTS, FAILING_STARTS, SLOW_WORK, ARBITER_FAULTS, PARTIAL_PARTITIONS,
-        SLOW_MEMBERS, UPSTREAM_OUTAGE, HANGING_CHILDREN, READINESS, DEPLOYMENT
+        SLOW_MEMBERS, UPSTREAM_OUTAGE, HANGING_CHILDREN, READINESS, DEPLOYMENT, LATE_FAILURES
 
     }
 
@@ -94,7 +95,7 @@ final class PresetRun {
                 case HANGING_CHILDREN -> run.withHangs();
                 case READINESS -> setup.useProbation();
                 case DEPLOYMENT -> setup.deploy("1");
-                case HOT_SWAP, HANDOVER, UPSTREAM_OUTAGE -> {
+                case HOT_SWAP, HANDOVER, UPSTREAM_OUTAGE, LATE_FAILURES -> {
                 }
             }
         }
@@ -112,25 +113,24 @@ final class PresetRun {
         this.simulation.setup().calmChildren();
         int children = countWorking();
         SimNode broken = deploy("2");
-        if (has(Choice.HANGING_CHILDREN)) {
-            this.simulation.upstream().ignore(broken::equals);
-        }
-        else {
-            this.simulation.upstream().refuse(List.of(), broken::equals);
-        }
-        for (int i = 0; i < 25; i++) {
+        Behavior defect = has(Choice.HANGING_CHILDREN) ? Behavior.HANGS
+                : has(Choice.LATE_FAILURES) ? Behavior.THROWS_AFTER_THREE_SECONDS : Behavior.THROWS;
+        this.simulation.upstream().behave((node, _) -> node.equals(broken) ? defect : Behavior.WORKS);
+        int fullSeconds = 0;
+        for (int i = 0; i < 45; i++) {
             this.simulation.run(Duration.ofSeconds(1));
-            assertThat(broken.isProven() && children > 0).as("a broken release is ready").isFalse();
+            assertThat(broken.isProven() && children > 0).as("a broken release is ready after %d s", i).isFalse();
+            assertThat(broken.active()).as("children of the broken member").hasSizeLessThanOrEqualTo(3);
+            fullSeconds += (countWorking() >= children && broken.active().isEmpty()) ? 1 : 0;
         }
-        assertThat(countWorking())
-            .as("working children of %d, with %s on the broken member", children, broken.children().replicas())
-            .isGreaterThanOrEqualTo(children - 3);
+        assertThat(fullSeconds).as("seconds in which all %d children worked on proven members", children)
+            .isGreaterThanOrEqualTo(15);
         broken.drain();
         SimNode fixed = deploy("3");
         for (int i = 0; i < 90 && (broken.isAlive() || !fixed.isProven()); i++) {
             this.simulation.run(Duration.ofSeconds(1));
         }
-        assertThat(fixed.isProven()).as("a healthy release is ready").isTrue();
+        assertThat(fixed.isProven()).as("a healthy release is ready, but %s", fixed.objection()).isTrue();
         this.simulation.run(Duration.ofSeconds(25));
     }
 
@@ -150,9 +150,8 @@ final class PresetRun {
             .flatMap((node) -> node.active()
                 .keySet()
                 .stream()
-                .filter((_) -> !this.simulation.upstream().refuses(node))
-                .map(node.children()::find))
-            .filter((child) -> !child.isHanging())
+                .map(node.children()::find)
+                .filter((child) -> this.simulation.upstream().serves(node, child)))
             .count();
     }
 

@@ -35,9 +35,10 @@ class PresetSimulationTest {
     /** Fixed seeds, because only one run in thousands reaches each of these cases. */
     @ParameterizedTest(name = "{1}")
     @CsvSource({ "413148, a frozen member holds a start while the child is stopped",
-            "203721, a probe returns to the member that received its move order",
-            "300352, the owners change while the moves of probes are slow",
-            "504259, a probe arrives after its member has become ready" })
+            "203721, a loan returns to the member that received its move order",
+            "300352, the owners change while the moves of loans are slow",
+            "504259, a loan arrives after its member has become ready",
+            "900864, the only child has once failed to export its state" })
     void invariantsHoldInRareCases(long seed, String description) {
         assertThat(PresetRun.play(seed)).as("simulated seconds when " + description).isPositive();
     }

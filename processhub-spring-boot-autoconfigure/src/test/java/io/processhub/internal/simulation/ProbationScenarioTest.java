@@ -1,11 +1,22 @@
 package io.processhub.internal.simulation;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSource;
+import io.processhub.Claim;
+import io.processhub.RestartPolicy;
+import io.processhub.internal.SourceStatus;
+import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.quorum.LoneVoterArbiter;
+import io.processhub.internal.simulation.SimUpstream.Behavior;
+import io.processhub.migration.ColdSwap;
 import io.processhub.restart.ExitReason;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
@@ -40,10 +51,9 @@ class ProbationScenarioTest {
         this.simulation.upstream().takeConnections();
 
         List<SimNode> successors = join("2", count);
-        run(40);
-
+        run(20 * count + 10);
         assertThat(successors).allMatch(SimNode::isProven);
-        assertThat(this.simulation.upstream().takeConnections()).hasSizeBetween(1, 3 * count);
+        assertThat(this.simulation.upstream().takeConnections()).hasSizeBetween(1, 3 * count * replicas);
     }
 
     @ParameterizedTest
@@ -71,8 +81,11 @@ class ProbationScenarioTest {
 
         for (int i = 0; i < 50; i++) {
             // Each child sends a heartbeat at least every 400 ms.
-            this.simulation.run(Duration.ofMillis(800));
+            Set<ChildKey> started = Set.copyOf(successor.active().keySet());
+            this.simulation.run(Duration.ofMillis(500));
             List.copyOf(successor.active().keySet())
+                .stream()
+                .filter(started::contains)
                 .forEach((key) -> successor.children()
                     .exit(successor.children().find(key),
                             fails ? new ExitReason.Failed("second item") : new ExitReason.Completed()));
@@ -100,8 +113,7 @@ class ProbationScenarioTest {
         run(30);
 
         SimNode successor = join("2", 1).getFirst();
-        run(5);
-
+        run(6);
         assertThat(successor.isProven()).isTrue();
     }
 
@@ -114,6 +126,304 @@ class ProbationScenarioTest {
         run(seconds - 10);
 
         assertThat(next.active()).hasSizeGreaterThanOrEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "2, 1", "2, 2", "'', 1", "'', 2" })
+    void haltedMemberKeepsNoChildWhileChildrenAreAddedAndAMemberIsLost(String version, int replicas) {
+        startRelease(version.isEmpty() ? "" : "1", 3, 30, replicas);
+        SimNode lost = this.simulation.alive().getFirst();
+        SimNode broken = joinBroken(version, Behavior.THROWS);
+        run(20);
+        start(30, 42, replicas);
+        run(10);
+        this.simulation.crash(lost);
+        run(15);
+        join(version.isEmpty() ? "" : "1", 1);
+
+        assertThat(downSeconds(300, 42, broken)).isLessThan(30);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "THROWS, 1, 1", "THROWS, 1, 2", "THROWS_AFTER_THREE_SECONDS, 1, 1",
+            "THROWS_AFTER_THREE_SECONDS, 30, 1", "HANGS, 1, 1", "HANGS, 30, 2" })
+    void childrenReturnFromABrokenMemberWithoutAFailure(Behavior defect, int children, int replicas) {
+        this.simulation.setup().useHeartbeats();
+        this.simulation.setup()
+            .useRestartPolicy(new RestartPolicy(RestartPolicy.Mode.PERMANENT, 0, Duration.ofHours(1),
+                    RestartPolicy.Backoff.DEFAULT));
+        startRelease(3, children, replicas);
+        SimNode broken = joinBroken("2", defect);
+
+        assertThat(downSeconds(300, children, broken)).isLessThan(30);
+        assertThat(this.simulation.sides().first().map().rows()).flatMap(ChildRecord::claims)
+            .allMatch((claim) -> claim.condition() == Claim.Condition.HEALTHY);
+    }
+
+    @Test
+    void memberThatFailsForOneTrialChildNeverPassesWithOthers() {
+        startRelease(3, 30, 1);
+        List<ChildKey> first = new ArrayList<>();
+        SimNode broken = join("2", 1).getFirst();
+        this.simulation.upstream().behave((node, key) -> {
+            if (node.equals(broken)) {
+                first.add(key);
+            }
+            return (node.equals(broken) && key.equals(first.getFirst())) ? Behavior.THROWS : Behavior.WORKS;
+        });
+
+        downSeconds(900, 30, broken);
+
+        assertThat(Set.copyOf(first)).as("tried children").hasSizeGreaterThan(3);
+    }
+
+    @Test
+    void memberPassesAfterATransientFailureOrIfTheChildFailsEverywhere() {
+        startRelease(3, 30, 1);
+        SimNode successor = join("2", 1).getFirst();
+        run(5);
+        List<ChildKey> loans = List.copyOf(successor.active().keySet());
+        this.simulation.upstream().behave((_, key) -> key.equals(loans.getFirst()) ? Behavior.THROWS : Behavior.WORKS);
+        loans.forEach(successor.children()::fail);
+
+        run(30);
+
+        assertThat(successor.objection()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void rolloutDirectlyAfterTheStartOfTheChildrenIsChecked(boolean heartbeats) {
+        if (heartbeats) {
+            this.simulation.setup().useHeartbeats();
+        }
+        this.simulation.setup().deploy("1");
+        this.simulation.formCluster(3);
+        start(0, 30, 1);
+
+        downSeconds(60, 30, joinBroken("2", Behavior.THROWS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "1, 1", "3, 2", "3, 300" })
+    void fixBecomesReadyAlthoughTheOldChildrenDoNotStop(int members, int children) {
+        startRelease(members, children, 1);
+        List<SimNode> old = List.copyOf(this.simulation.alive());
+        this.simulation.upstream().behave((node, _) -> old.contains(node) ? Behavior.IGNORES_STOP : Behavior.WORKS);
+        SimNode fix = join("2", 1).getFirst();
+
+        run(25);
+
+        assertThat(fix.objection()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 1, 30 })
+    void fixBecomesReadyAlthoughTheOldChildrenCannotHandOver(int children) {
+        this.simulation.setup().useMigration(new ColdSwap(5, true, Duration.ofMinutes(10)));
+        startRelease(3, children, 1);
+        List<SimNode> old = List.copyOf(this.simulation.alive());
+        this.simulation.upstream().behave((node, _) -> old.contains(node) ? Behavior.CANNOT_EXPORT : Behavior.WORKS);
+        SimNode fix = join("2", 1).getFirst();
+
+        run(90);
+
+        assertThat(fix.objection()).isNull();
+        assertThat(fix.active()).isEmpty();
+    }
+
+    @Test
+    void brokenMemberStrandsOnlyTheChildrenOfOneTrial() {
+        this.simulation.setup().useHeartbeats();
+        startRelease(3, 30, 1);
+        SimNode broken = joinBroken("2", Behavior.HANGS_AND_IGNORES_STOP);
+
+        downSeconds(300, 30, broken);
+
+        assertThat(broken.running()).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "3, false", "29, false", "30, false", "29, true" })
+    void idleChildrenNeitherDelayAHealthyReleaseNorAdmitABrokenOne(int idle, boolean broken) {
+        this.simulation.setup().useHeartbeats();
+        List<SimNode> successors = new ArrayList<>();
+        this.simulation.upstream()
+            .behave((node,
+                    key) -> (Integer.parseInt(key.value().substring(1)) < idle || broken && successors.contains(node))
+                            ? Behavior.IDLE : Behavior.WORKS);
+        startRelease(3, 30, 1);
+        successors.addAll(join("2", 1));
+
+        run(broken ? 600 : 25);
+
+        assertThat(successors.getFirst().isProven()).isEqualTo(!broken);
+    }
+
+    @Test
+    void secondBrokenReleaseDoesNotSkipTheChildThatTheFirstHasBorrowed() {
+        this.simulation.setup().useHeartbeats();
+        startRelease(3, 1, 1);
+        List<SimNode> old = List.copyOf(this.simulation.alive());
+        this.simulation.upstream().behave((node, _) -> old.contains(node) ? Behavior.WORKS : Behavior.IDLE);
+        SimNode first = join("2", 1).getFirst();
+        run(5);
+        assertThat(first.active()).hasSize(1);
+
+        downSeconds(300, 1, join("3", 1).getFirst());
+
+        assertThat(first.isProven()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "THROWS, 1", "THROWS, 30", "HANGS, 1", "HANGS, 30" })
+    void outageThatBeginsAtTheJoinDoesNotHaltTheRollout(Behavior outage, int children) {
+        this.simulation.setup().useHeartbeats();
+        startRelease(3, children, 1);
+        SimNode successor = join("2", 1).getFirst();
+        this.simulation.upstream().behave((_, _) -> outage);
+        disconnect();
+
+        run(30);
+
+        assertThat(successor.objection()).isNull();
+    }
+
+    @Test
+    void haltedMemberIsExcusedNeitherByAnOutageNorByTheLossOfTheOnlyOldMember() {
+        startRelease(1, 30, 1);
+        SimNode old = this.simulation.alive().getFirst();
+        SimNode broken = joinBroken("2", Behavior.THROWS);
+        run(30);
+
+        this.simulation.upstream().refuse(List.of(old), (_) -> true);
+        downSeconds(30, 30, broken);
+        this.simulation.upstream().acceptAll();
+        this.simulation.crash(old);
+        downSeconds(60, 30, broken);
+        SimNode replacement = join("1", 1).getFirst();
+        run(10);
+
+        assertThat(replacement.objection()).isNull();
+        assertThat(downSeconds(60, 30, broken)).isLessThan(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void loansReturnFromAMemberThatIsCordonedOrWhileMovesArePaused(boolean cordoned) {
+        startRelease(3, 30, 1);
+        SimNode broken = joinBroken("2", Behavior.THROWS_AFTER_THREE_SECONDS);
+        for (int i = 0; i < 60 && (i < 25 || broken.active().isEmpty()); i++) {
+            run(1);
+        }
+        assertThat(broken.active()).isNotEmpty();
+
+        broken.signal(cordoned ? new CoordinatorInput.Cordon(true) : new CoordinatorInput.PauseMoves(true));
+
+        assertThat(downSeconds(60, 30, broken)).isLessThan(5);
+    }
+
+    @Test
+    void failingChildIsNotRelocatedToAnUnprovenMember() {
+        this.simulation.setup()
+            .useRestartPolicy(new RestartPolicy(RestartPolicy.Mode.PERMANENT, 0, Duration.ofHours(1),
+                    RestartPolicy.Backoff.DEFAULT, RestartPolicy.Escalation.RELOCATE));
+        startRelease(1, 30, 1);
+        SimNode old = this.simulation.alive().getFirst();
+        joinBroken("2", Behavior.THROWS);
+        run(25);
+
+        ChildKey key = old.active().keySet().iterator().next();
+        old.children().fail(key);
+        run(5);
+
+        assertThat(old.view().get(key).claims()).map(Claim::member).containsExactly(old.id());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # returned here, or -1 | failed polls there | omitted there | ready
+            30                     | 0                  | 0             | true
+            15                     | 0                  | 0             | true
+            14                     | 0                  | 0             | false
+            0                      | 0                  | 30            | true
+            0                      | 1                  | 0             | false
+            -1                     | 0                  | 0             | false
+            -1                     | 1                  | 0             | true
+            """)
+    void sourceIsComparedWithThatOfTheProvenMembers(int returned, int failedPolls, int missing, boolean ready) {
+        this.simulation.setup().useSource("sites");
+        this.simulation.setup().deploy("1");
+        this.simulation.formCluster(2);
+        SimNode poller = this.simulation.alive().getFirst();
+        List<ChildKey> keys = IntStream.range(0, 30).mapToObj((i) -> ChildKey.of("k" + i)).toList();
+        this.simulation.client()
+            .start(poller,
+                    keys.stream().map((key) -> Simulation.spec(key).metadata(ChildSource.METADATA, "sites")).toList());
+        run(15);
+        SimNode successor = join("2", 1).getFirst();
+        run(20);
+        assertThat(successor.objection()).contains("has not returned");
+
+        poller.signal(new CoordinatorInput.SourceChanged("sites",
+                new SourceStatus(null, failedPolls, 30 - missing, missing, 0, 0, List.of())));
+        successor.signal(new CoordinatorInput.SourceTried("sites", Set.copyOf(keys.subList(0, Math.max(0, returned))),
+                (returned < 0) ? "No such column" : null, 0.5));
+        run(3);
+
+        assertThat(successor.isProven()).isEqualTo(ready);
+    }
+
+    @Test
+    void membersThatStartTogetherDoNotWaitForEachOther() {
+        List<SimNode> members = join("1", 3);
+        run(5);
+        start(0, 30, 1);
+        run(1);
+
+        assertThat(members).allMatch(SimNode::isProven).allMatch((member) -> !member.active().isEmpty());
+    }
+
+    @Test
+    void healthyRolloutMovesEachChildOnce() {
+        startRelease(3, 90, 1);
+        List<SimNode> old = List.copyOf(this.simulation.alive());
+        this.simulation.upstream().takeConnections();
+
+        for (int index : List.of(1, 2, 0)) {
+            SimNode successor = join("2", 1).getFirst();
+            run(15);
+            assertThat(successor.objection()).isNull();
+            old.get(index).drain();
+            run(10);
+        }
+
+        assertThat(this.simulation.upstream().takeConnections()).hasSizeBetween(90, 99);
+    }
+
+    private SimNode joinBroken(String version, Behavior defect) {
+        SimNode broken = join(version, 1).getFirst();
+        this.simulation.upstream().behave((node, _) -> node.equals(broken) ? defect : Behavior.WORKS);
+        return broken;
+    }
+
+    /**
+     * Check that a member stays unready, and return for how long the child that was down
+     * the longest did not work on another member.
+     */
+    private int downSeconds(int seconds, int children, SimNode broken) {
+        int[] down = new int[children];
+        for (int i = 0; i < seconds; i++) {
+            run(1);
+            assertThat(broken.isProven()).as("ready after %d s", i).isFalse();
+            for (int child = 0; child < children; child++) {
+                ChildKey key = ChildKey.of("k" + child);
+                down[child] += this.simulation.alive()
+                    .stream()
+                    .anyMatch((node) -> !node.equals(broken) && node.active().containsKey(key)) ? 0 : 1;
+            }
+        }
+        return Arrays.stream(down).max().orElseThrow();
     }
 
     /** Start children whose error never clears, because each connection is closed. */
@@ -135,14 +445,22 @@ class ProbationScenarioTest {
     }
 
     private void startRelease(int members, int children, int replicas) {
-        this.simulation.setup().deploy("1");
+        startRelease("1", members, children, replicas);
+    }
+
+    private void startRelease(String version, int members, int children, int replicas) {
+        this.simulation.setup().deploy(version);
         this.simulation.formCluster(members);
+        start(0, children, replicas);
+        run(25);
+    }
+
+    private void start(int from, int to, int replicas) {
         this.simulation.client()
-            .start(this.simulation.alive().getFirst(),
-                    IntStream.range(0, children)
+            .start(this.simulation.alive().getLast(),
+                    IntStream.range(from, to)
                         .mapToObj((i) -> Simulation.spec(ChildKey.of("k" + i)).replicas(replicas))
                         .toList());
-        run(25);
     }
 
     private List<SimNode> join(String version, int count) {

@@ -36,6 +36,8 @@ final class Settling {
 
     private static final int MAX_TRIAL_MINUTES = 5;
 
+    private static final int PROOF_TIMEOUT_SECONDS = 360;
+
     private final Simulation simulation;
 
     private final Scheduler scheduler;
@@ -164,8 +166,19 @@ final class Settling {
                 this.simulation.alive().forEach((node) -> node.signal(new CoordinatorInput.Rebalance()));
             }
         }
+        awaitProofs();
         awaitConvergence();
         audit();
+    }
+
+    /** A member whose trials have met faults waits up to five minutes for the next. */
+    private void awaitProofs() {
+        if (this.setup.hasProbation()) {
+            this.setup.makeBeansReliable();
+        }
+        for (int i = 0; i < PROOF_TIMEOUT_SECONDS && !staying().stream().allMatch(SimNode::isProven); i++) {
+            this.simulation.run(Duration.ofSeconds(1));
+        }
     }
 
     /** Compare the members at a time when no update is in flight. */
@@ -215,7 +228,7 @@ final class Settling {
             .anyMatch((claim) -> claim.condition().isSuspect());
     }
 
-    /** The move of a probe can be pending although every child is on its owner. */
+    /** The move of a loan can be pending although every child is on its owner. */
     private boolean hasConverged() {
         try {
             this.audit.compareAll();

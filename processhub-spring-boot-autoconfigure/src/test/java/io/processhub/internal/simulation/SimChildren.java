@@ -2,6 +2,7 @@ package io.processhub.internal.simulation;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -141,7 +142,7 @@ final class SimChildren {
     }
 
     void prepare(Effect.PrepareChild prepare) {
-        String failure = this.simulation.setup().isChildDifficult(0.05) ? "its constructor failed" : null;
+        String failure = this.simulation.setup().doesPreparationFail() ? "its constructor failed" : null;
         this.scheduler.after(this.scheduler.millis(0, 50),
                 () -> this.node.signal(new CoordinatorInput.ChildPrepared(prepare.spec().key(), failure)));
     }
@@ -235,17 +236,21 @@ final class SimChildren {
     private void sendOrMissHeartbeat(SimChild child, Duration step) {
         HeartbeatTimer timer = child.heartbeats();
         if (timer == null || !child.isActive() || !child.isUp() || child.isStopping() || child.hasTimedOut()
-                || !this.node.hasLease(child.key())) {
+                || !this.node.hasLease(child.key()) || behavior(child) == SimUpstream.Behavior.IDLE) {
             return;
         }
-        if (!child.isHanging() && !this.simulation.upstream().refuses(this.node) && timer.beat(1)) {
-            this.node.signal(new CoordinatorInput.FirstHeartbeat(child.key(), child.startEpoch(), child.incarnation()));
+        if (this.simulation.upstream().serves(this.node, child) && timer.beat(this.scheduler.now().toEpochMilli())) {
+            this.node.signal(new CoordinatorInput.Heartbeat(child.key(), child.startEpoch(), child.incarnation()));
         }
         if (timer.advance(step.toNanos())) {
             assertThat(child.isHanging()).as("%s has timed out, and hangs", child).isTrue();
             child.timeOut();
             this.node.signal(new CoordinatorInput.ChildFenced(child.key(), child.startEpoch(), child.incarnation()));
         }
+    }
+
+    private SimUpstream.Behavior behavior(SimChild child) {
+        return this.simulation.upstream().behavior(this.node, child.key());
     }
 
     /** Occasionally save a checkpoint, after a delay. */
@@ -327,7 +332,8 @@ final class SimChildren {
             return;
         }
         int longest = this.simulation.setup().isChildDifficult(0.02) ? 9000 : 100;
-        if (longest > 5000) {
+        boolean ignores = ignoresStop(child);
+        if (longest > 5000 || ignores) {
             this.scheduler.after(Duration.ofSeconds(5), () -> {
                 if (isCurrent(child)) {
                     this.node
@@ -338,7 +344,14 @@ final class SimChildren {
         if (this.simulation.bug() == Bug.RELEASED_BEFORE_STOPPED) {
             this.scheduler.after(this.scheduler.millis(0, 20), () -> report(child, new ExitReason.Stopped()));
         }
-        this.scheduler.after(this.scheduler.millis(0, longest), () -> end(child));
+        if (!ignores) {
+            this.scheduler.after(this.scheduler.millis(0, longest), () -> end(child));
+        }
+    }
+
+    boolean ignoresStop(SimChild child) {
+        return List.of(SimUpstream.Behavior.IGNORES_STOP, SimUpstream.Behavior.HANGS_AND_IGNORES_STOP)
+            .contains(behavior(child));
     }
 
     /** Save a final checkpoint before the exit is reported. */

@@ -40,6 +40,9 @@ final class SimHandover {
         if (entity != null) {
             entity.stop();
         }
+        else if (this.children.ignoresStop(child)) {
+            this.children.stop(new Effect.StopChild(freeze.key(), freeze.epoch(), freeze.incarnation(), true));
+        }
         else {
             this.scheduler.after(this.scheduler.millis(0, 100), () -> export(child));
         }
@@ -65,7 +68,8 @@ final class SimHandover {
         if (this.node.isPaused()) {
             this.scheduler.after(this.scheduler.millis(50, 100), () -> export(child));
         }
-        else if (this.simulation.setup().doesExportFail()) {
+        else if ((this.simulation.setup().doesExportFail()
+                || this.simulation.upstream().behavior(this.node, child.key()) == SimUpstream.Behavior.CANNOT_EXPORT)) {
             reject(child, false);
         }
         else if (!child.isUp()) {

@@ -233,7 +233,11 @@ final class SimNode {
 
     /** Return whether it has shown that it can do the work of the others. */
     boolean isProven() {
-        return Set.of().equals(this.coordinator.unprovenTypes());
+        return objection() == null;
+    }
+
+    @Nullable String objection() {
+        return this.coordinator.probationObjection();
     }
 
     boolean isRedistributing() {

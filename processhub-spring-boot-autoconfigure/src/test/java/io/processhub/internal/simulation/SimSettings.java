@@ -83,6 +83,10 @@ final class SimSettings {
 
     private boolean reliableExports;
 
+    private boolean reliableBeans;
+
+    private Set<String> sources = Set.of();
+
     private Duration mapDelay = Duration.ZERO;
 
     private LeaseSettings lease = LeaseSettings.DEFAULT;
@@ -198,8 +202,13 @@ final class SimSettings {
 
     /** Set the application version and child types of new members. */
     void deploy(String version, String... types) {
-        this.application = new Member.Application("sim", version, Set.of(types), Set.of(), "",
+        this.application = new Member.Application("sim", version, Set.of(types), this.sources, "",
                 this.scheduler.now().toEpochMilli());
+    }
+
+    /** Give the applications that are deployed from now on a child source. */
+    void useSource(String name) {
+        this.sources = Set.of(name);
     }
 
     Member.Application application() {
@@ -296,6 +305,14 @@ final class SimSettings {
 
     void setReliableExports(boolean reliable) {
         this.reliableExports = reliable;
+    }
+
+    void makeBeansReliable() {
+        this.reliableBeans = true;
+    }
+
+    boolean doesPreparationFail() {
+        return isChildDifficult(0.05) && !this.reliableBeans;
     }
 
     boolean doesExportFail() {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
@@ -21,12 +22,35 @@ final class SimUpstream {
 
     private Predicate<SimNode> ignored = (_) -> false;
 
+    private BiFunction<SimNode, ChildKey, Behavior> behaviors = (_, _) -> Behavior.WORKS;
+
     SimUpstream(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
     record Connection(ChildKey key, Instant at) {
+    }
 
+    /** What a child does on a member, apart from the upstream's own faults. */
+    enum Behavior {
+
+        WORKS, THROWS, THROWS_AFTER_THREE_SECONDS, HANGS,
+
+        /** It sends no heartbeat, and its timeout is an hour. */
+        IDLE,
+
+        IGNORES_STOP, HANGS_AND_IGNORES_STOP, CANNOT_EXPORT
+
+    }
+
+    /** Set the behavior of the children that connect or stop from now on. */
+    void behave(BiFunction<SimNode, ChildKey, Behavior> behavior) {
+        this.behaviors = behavior;
+    }
+
+    Behavior behavior(SimNode node, ChildKey key) {
+        return this.refused.test(node) ? Behavior.THROWS
+                : this.ignored.test(node) ? Behavior.HANGS : this.behaviors.apply(node, key);
     }
 
     /** Fail the active replicas on some members, now and whenever they connect. */
@@ -46,8 +70,9 @@ final class SimUpstream {
         this.ignored = members;
     }
 
-    boolean refuses(SimNode node) {
-        return this.refused.test(node);
+    /** Return whether a child does useful work on a member. */
+    boolean serves(SimNode node, SimChild child) {
+        return !child.isHanging() && !List.of(Behavior.THROWS, Behavior.IDLE).contains(behavior(node, child.key()));
     }
 
     void acceptAll() {
@@ -57,11 +82,12 @@ final class SimUpstream {
     /** Record that a replica has begun to work in the active role. */
     void connect(SimNode node, SimChild child) {
         this.connections.add(new Connection(child.key(), this.scheduler.now()));
-        if (this.ignored.test(node)) {
+        Behavior behavior = behavior(node, child.key());
+        if (this.ignored.test(node) || behavior == Behavior.HANGS || behavior == Behavior.HANGS_AND_IGNORES_STOP) {
             child.hang();
         }
-        if (this.refused.test(node)) {
-            this.scheduler.after(Duration.ofMillis(10), () -> {
+        if (behavior == Behavior.THROWS || behavior == Behavior.THROWS_AFTER_THREE_SECONDS) {
+            this.scheduler.after(Duration.ofMillis((behavior == Behavior.THROWS) ? 10 : 3000), () -> {
                 if (!child.isStopping()) {
                     node.children().exit(child, new ExitReason.Failed("refused"));
                 }

@@ -1,6 +1,7 @@
 package io.processhub.internal.source;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -12,6 +13,7 @@ import io.processhub.Hub;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.support.TestApplications;
@@ -140,6 +142,22 @@ class SourceLoopClusterTest {
                 context.getBean(ProcessHubTemplate.class), context.getBean(ChildTypes.class),
                 new SourceSettings(Duration.ofDays(1), 1, false, Duration.ofDays(1), Duration.ZERO, Time.WALL),
                 (event) -> {
+                }, new ChildSources.Coordinator() {
+
+                    @Override
+                    public void post(CoordinatorInput input) {
+                    }
+
+                    @Override
+                    public boolean isProven() {
+                        return true;
+                    }
+
+                    @Override
+                    public Set<String> doubtedSources() {
+                        return Set.of();
+                    }
+
                 });
     }
 

@@ -23,6 +23,7 @@ import javax.sql.DataSource;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.internal.store.jdbc.dialect.Dialects;
@@ -263,7 +264,7 @@ public final class SqlExecutor {
     private <T> T await(Operation operation, Callable<T> task) {
         this.outage.requireEnded();
         Future<T> result = this.threads.submit(task);
-        try {
+        try (StoreWait _ = StoreWait.begin()) {
             return operation.await(result, operation::timeout);
         }
         catch (TimeoutException ex) {

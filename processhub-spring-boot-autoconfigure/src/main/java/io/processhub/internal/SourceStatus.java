@@ -1,0 +1,42 @@
+package io.processhub.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcome of the latest poll of a child source.
+ *
+ * @param problem what keeps the source's result from being applied, if anything
+ * @param failedPolls how many polls in a row have failed
+ * @param returned how many children the last successful poll has returned
+ * @param missing how many children the source omits that are not paused or stopped yet
+ * @param kept how many children are paused because the source omits them
+ * @param rejected how many rows could not be applied
+ * @param rejections the errors of the first few of those rows
+ */
+public record SourceStatus(@Nullable String problem, int failedPolls, int returned, int missing, int kept, int rejected,
+        List<String> rejections) {
+
+    /** The status of a source that has not been polled. */
+    public static final SourceStatus NONE = new SourceStatus(null, 0, 0, 0, 0, 0, List.of());
+
+    /** Describe what an operator should know, if anything. */
+    public Optional<String> describe() {
+        List<String> parts = new ArrayList<>();
+        if (this.problem != null) {
+            parts.add(this.problem);
+        }
+        if (this.rejected > 0) {
+            parts.add("Rejected rows (" + this.rejected + "): " + String.join("; ", this.rejections));
+        }
+        if (this.kept > 0) {
+            parts.add("Paused because the source omits them (processhub.sources.keep-removed): " + this.kept
+                    + ((this.kept == 1) ? " child" : " children"));
+        }
+        return Optional.of(String.join(". ", parts)).filter((text) -> !text.isEmpty());
+    }
+
+}

@@ -1,0 +1,310 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.MemberId;
+import io.processhub.Role;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.restart.ReplicaCondition;
+import io.processhub.internal.restart.WorkStatus;
+import io.processhub.internal.time.Backoff;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The trials of one child type on an unproven member. A <em>trial</em> borrows a few
+ * children. It passes if all that arrive last without a failure, and one of them sends a
+ * heartbeat unless the type is idle. A child that fails becomes a <em>suspect</em>: it
+ * returns, and has to pass a later trial unless it fails elsewhere too.
+ */
+final class TypeTrials {
+
+    private static final int LOANS = 3;
+
+    /** How many suspects, and how many other tried children, are remembered. */
+    private static final int REMEMBERED = 2 * LOANS;
+
+    private static final Backoff DELAY = new Backoff(Duration.ofSeconds(10), 2, Duration.ofMinutes(5));
+
+    /** How long a child may take to arrive, and then to work. */
+    private static final Backoff DEADLINE = new Backoff(ReplicaCondition.STARTING_TIME, 2, Duration.ofMinutes(10));
+
+    /** How long no child must be on offer. One that moves can be missed for a moment. */
+    private static final Duration SETTLING_TIME = Duration.ofSeconds(2);
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final String type;
+
+    private final Map<ChildKey, Loan> loans = new TreeMap<>();
+
+    private final SequencedSet<ChildKey> suspects = new LinkedHashSet<>();
+
+    private final SequencedSet<ChildKey> tried = new LinkedHashSet<>();
+
+    private Instant nextTrial;
+
+    /** When a child last counted. */
+    private Instant countedAt;
+
+    /** When a child last was lively on another member. */
+    private Instant livelyAt = Instant.EPOCH;
+
+    private int failedTrials;
+
+    private int timeouts;
+
+    /** How many children could not leave their members since one last arrived. */
+    private int immovable;
+
+    /** Whether a child of the current trial has failed. */
+    private boolean failed;
+
+    /** Whether a child of the current trial has missed its deadline. */
+    private boolean timedOut;
+
+    private boolean needsHeartbeat;
+
+    /** Whether a child of the current trial has completed its work. */
+    private boolean completed;
+
+    /**
+     * Whether a suspect has worked elsewhere, and then failed here again. An outage on
+     * the other members no longer excuses the type then.
+     */
+    private boolean refuted;
+
+    private boolean proven;
+
+    private @Nullable String lastFailure;
+
+    TypeTrials(LocalMember member, LocalChildren children, String type) {
+        this.member = member;
+        this.children = children;
+        this.type = type;
+        this.nextTrial = member.now();
+        this.countedAt = member.now();
+    }
+
+    /**
+     * A borrowed child.
+     *
+     * @param since when it was requested, or when it arrived
+     * @param retry whether it is a suspect that has worked elsewhere
+     */
+    private record Loan(Instant since, boolean arrived, boolean retry) {
+    }
+
+    /**
+     * A child that can come here.
+     *
+     * @param borrower the unproven member that has it, which may be this one
+     * @param extraMoves how many moves a loan would add to those of the deployment
+     */
+    record Candidate(ChildKey key, WorkStatus status, @Nullable MemberId borrower, int extraMoves) {
+    }
+
+    Set<ChildKey> loans() {
+        return this.loans.keySet();
+    }
+
+    Stream<ChildKey> watched() {
+        return Stream.of(loans(), this.suspects, this.tried).flatMap(Collection::stream);
+    }
+
+    /**
+     * Take the next step.
+     * @param exists tests whether a child still exists and is not paused
+     */
+    void advance(List<Candidate> candidates, Predicate<ChildKey> exists) {
+        if (candidates.stream().anyMatch((child) -> child.status().counts())) {
+            this.countedAt = this.member.now();
+        }
+        if (candidates.stream().anyMatch((child) -> child.status().isLively())) {
+            this.livelyAt = this.member.now();
+        }
+        this.suspects.removeIf(exists.negate());
+        this.loans.keySet().removeIf(exists.negate());
+        candidates.forEach(this::exclude);
+        if (!this.proven) {
+            List.copyOf(loans()).forEach(this::checkDeadline);
+            conclude();
+        }
+        // A child that has not returned may be stuck, and further ones would be too.
+        if (!this.proven && this.loans.isEmpty() && !this.member.now().isBefore(this.nextTrial)
+                && this.immovable < REMEMBERED && candidates.stream().noneMatch(this::isBorrowed)) {
+            begin(candidates);
+        }
+    }
+
+    /** Stop waiting for a child that cannot come, or that fails elsewhere too. */
+    private void exclude(Candidate child) {
+        if (!child.status().counts()) {
+            this.suspects.remove(child.key());
+        }
+        boolean unavailable = !child.status().counts() || child.borrower() != null && !isBorrowed(child);
+        if (unavailable && this.loans.remove(child.key()) != null && child.status() == WorkStatus.IMMOVABLE) {
+            this.immovable++;
+        }
+    }
+
+    private void checkDeadline(ChildKey key) {
+        Loan loan = this.loans.get(key);
+        if (loan != null && !loan.arrived() && isHere(key)) {
+            this.loans.put(key, new Loan(this.member.now(), true, loan.retry()));
+            this.immovable = 0;
+        }
+        else if (loan != null && !hasPassed(key) && this.member.hasElapsed(deadline(), loan.since())) {
+            if (loan.arrived()) {
+                this.timedOut = true;
+                fail(key, "it has not started, or has sent no heartbeat, within " + deadline().toSeconds() + " s");
+            }
+            this.loans.remove(key);
+        }
+    }
+
+    private Duration deadline() {
+        return DEADLINE.delay(this.timeouts + 1);
+    }
+
+    private @Nullable LocalChild local(ChildKey key) {
+        LocalChild child = this.children.get(key);
+        return (child != null && child.role() == Role.ACTIVE) ? child : null;
+    }
+
+    private boolean isBorrowed(Candidate child) {
+        return this.member.self().equals(child.borrower());
+    }
+
+    private boolean isHere(ChildKey key) {
+        return local(key) != null;
+    }
+
+    private boolean hasLasted(ChildKey key) {
+        LocalChild child = local(key);
+        return child != null && child.phase() != ChildPhase.PARKED && child.condition().hasLasted(this.member.now());
+    }
+
+    private boolean isLively(ChildKey key) {
+        LocalChild child = local(key);
+        return child != null && child.status(this.member.now()).isLively();
+    }
+
+    private boolean hasPassed(ChildKey key) {
+        return hasLasted(key) && (!this.needsHeartbeat || this.completed || loans().stream().anyMatch(this::isLively));
+    }
+
+    /** End the trial once none of its children is undecided. */
+    private void conclude() {
+        if (!loans().stream().allMatch(this::hasPassed)) {
+            return;
+        }
+        this.suspects.removeAll(loans());
+        if (this.failed) {
+            this.nextTrial = this.member.now().plus(DELAY.delay(++this.failedTrials));
+            this.timeouts += this.timedOut ? 1 : 0;
+        }
+        this.proven = !this.failed && this.suspects.isEmpty() && (this.completed || !this.loans.isEmpty());
+        if (!this.proven) {
+            this.loans.clear();
+        }
+        this.failed = false;
+        this.timedOut = false;
+        this.completed = false;
+    }
+
+    /** Borrow some suspects, and fill the trial with the best other children. */
+    private void begin(List<Candidate> candidates) {
+        boolean impatient = this.member.hasElapsed(ReplicaCondition.STARTING_TIME, this.nextTrial);
+        Map<ChildKey, Candidate> available = new TreeMap<>();
+        candidates.stream()
+            .filter((child) -> child.status().counts() && child.borrower() == null
+                    && (impatient || child.status() != WorkStatus.STARTING))
+            .forEach((child) -> available.put(child.key(), child));
+        List<Candidate> retries = this.suspects.stream()
+            .flatMap((key) -> Stream.ofNullable(available.get(key)))
+            .filter((child) -> impatient || child.status().hasLasted())
+            .limit(LOANS - 1)
+            .toList();
+        if (retries.isEmpty() && !this.suspects.isEmpty() && !impatient) {
+            return;
+        }
+        Stream<Candidate> others = available.values()
+            .stream()
+            .sorted(Comparator.comparing(Candidate::status)
+                .thenComparing((child) -> this.tried.contains(child.key()))
+                .thenComparing(Candidate::extraMoves));
+        Stream.concat(retries.stream(), others).distinct().limit(LOANS).forEach((child) -> {
+            boolean retry = this.suspects.contains(child.key()) && child.status().hasLasted();
+            this.loans.put(child.key(), new Loan(this.member.now(), false, retry));
+            remember(child.key(), this.tried);
+        });
+        this.needsHeartbeat = !this.member.hasElapsed(ReplicaCondition.IDLE_TIME, this.livelyAt);
+    }
+
+    private static void remember(ChildKey key, SequencedSet<ChildKey> keys) {
+        keys.addLast(key);
+        if (keys.size() > REMEMBERED) {
+            keys.removeFirst();
+        }
+    }
+
+    /** End the loan of a child that has failed here. */
+    void fail(ChildKey key, String error) {
+        Loan loan = this.loans.remove(key);
+        if (loan != null) {
+            this.refuted |= loan.retry();
+            this.failed = true;
+            this.proven = false;
+            this.lastFailure = "Child '" + key + "' failed in its trial: " + error;
+            remember(key, this.suspects);
+            this.member.warn(this.lastFailure + ". It returns to a proven member, and this member stays unready.");
+        }
+    }
+
+    /** End the current trial without a result. */
+    void cancel() {
+        this.loans.clear();
+    }
+
+    /** End the loan of a child that has completed its work. */
+    void complete(ChildKey key) {
+        this.completed |= this.loans.remove(key) != null;
+    }
+
+    /** Accept the work of children that no proven member can run. */
+    void workedWithoutLoan() {
+        this.proven |= this.refuted && this.loans.isEmpty() && this.suspects.stream().allMatch(this::hasLasted);
+    }
+
+    /**
+     * Return why the type keeps this member unready, or {@code null} if it does not.
+     * @param answeredAt the time of the last request that all members have answered
+     */
+    @Nullable String objection(Instant answeredAt) {
+        boolean counts = this.immovable < REMEMBERED && answeredAt.isBefore(this.countedAt.plus(SETTLING_TIME));
+        if (this.proven || !counts && !this.refuted) {
+            return null;
+        }
+        String step = !this.loans.isEmpty() ? "This member is trying " + loans() + "."
+                : this.member.now().isBefore(this.nextTrial) ? "The next trial begins in "
+                        + Duration.between(this.member.now(), this.nextTrial).toSeconds() + " s."
+                        : "This member is waiting for a child to try.";
+        return "type '" + this.type + "' has not worked on this member. " + step
+                + ((this.lastFailure != null) ? " " + this.lastFailure : "");
+    }
+
+}

@@ -1,0 +1,45 @@
+package io.processhub.internal.restart;
+
+/**
+ * What an active replica shows about the application on its member. The constants are in
+ * the order in which children are preferred for a trial.
+ */
+public enum WorkStatus {
+
+    /**
+     * It has run for the trial time without a failure, and has recently sent a heartbeat
+     * if its type sends any.
+     */
+    WORKING,
+
+    /** It would be {@link #WORKING}, but has not run for long enough. */
+    YOUNG,
+
+    /** It would be {@link #WORKING}, but has sent no heartbeat recently. */
+    IDLE,
+
+    /** It is about to run, or about to send its first heartbeat. */
+    STARTING,
+
+    /** It is parked, or its last run has failed before it had worked. */
+    FAILING,
+
+    /** It cannot leave its member, because it does not stop or cannot hand over. */
+    IMMOVABLE;
+
+    /** Return whether the child works or may yet do so, and can move. */
+    public boolean counts() {
+        return this != FAILING && this != IMMOVABLE;
+    }
+
+    /** Return whether the child has run for the trial time without a failure. */
+    public boolean hasLasted() {
+        return this == WORKING || this == IDLE;
+    }
+
+    /** Return whether the child sends heartbeats, or needs none. */
+    public boolean isLively() {
+        return this == WORKING || this == YOUNG;
+    }
+
+}
