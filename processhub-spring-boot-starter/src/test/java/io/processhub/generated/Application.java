@@ -25,6 +25,7 @@ import io.processhub.StateWatch;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.durability.ProcessHubDataSource;
 import io.processhub.generated.Journal.Kind;
+import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.message.MessageEncoder;
@@ -36,6 +37,7 @@ import io.processhub.support.SmallSizes;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -107,6 +109,13 @@ class Application {
         Logger logger = (Logger) LoggerFactory.getLogger("io.processhub");
         logger.detachAppender("journal");
         logger.addAppender(warnings);
+    }
+
+    /** Stands in for the health indicator, because this module has no Actuator. */
+    @Bean
+    static SmartInitializingSingleton readiness(ObjectProvider<HubParts> hubs,
+            @Value("${test.readiness}") boolean enabled) {
+        return () -> hubs.stream().filter((_) -> enabled).forEach((parts) -> parts.hub().requireProof());
     }
 
     static void main(String[] arguments) throws IOException {

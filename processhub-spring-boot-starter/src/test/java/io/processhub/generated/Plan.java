@@ -50,7 +50,10 @@ record Plan(long seed, List<Enum<?>> choices) {
         LONG_WAITS,
 
         /** The entities run a call while earlier ones wait for their commit. */
-        PIPELINING
+        PIPELINING,
+
+        /** A joining member has to prove itself, as in the readiness group. */
+        READINESS
 
     }
 

@@ -46,6 +46,9 @@ final class Run implements AutoCloseable {
      */
     private static final Duration BOUND = Duration.ofSeconds(20);
 
+    /** Allows for some trials of children whose first attempt fails on purpose. */
+    private static final Duration PROOF_BOUND = Duration.ofMinutes(2);
+
     private static final Duration LOCAL_ROUND_TRIP = Duration.ofMillis(2);
 
     /** To open a connection, find a message, and activate its receiver. */
@@ -130,6 +133,7 @@ final class Run implements AutoCloseable {
                 "processhub.cluster.bind-address=127.0.0.1", "test.journal=" + journal,
                 "test.starts-per-second=" + (this.plan.has(Setting.START_LIMIT) ? "5" : ""),
                 "test.heartbeat-timeout=" + this.plan.heartbeatTimeout().toMillis() + "ms",
+                "test.readiness=" + this.plan.has(Setting.READINESS),
                 "test.pipelining=" + this.plan.has(Setting.PIPELINING),
                 "test.schedules=" + this.plan.has(Feature.SCHEDULES),
                 "test.own-data-source=" + this.plan.has(Setting.OWN_DATA_SOURCE),
@@ -401,6 +405,10 @@ final class Run implements AutoCloseable {
         this.running.add(member);
         if (!this.clients.isEmpty()) {
             delayNetwork();
+        }
+        if (this.plan.has(Setting.READINESS)) {
+            await("member " + member + " has proved itself", PROOF_BOUND.plus(bound()),
+                    () -> Boolean.parseBoolean(this.members.execute(member, (hub, _) -> hub.localMember().isUp())));
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -96,7 +97,7 @@ final class TrialCandidates {
                     && !allowed.getOrDefault(row.key(), List.of()).isEmpty()) {
                 Member holder = row.active().map((claim) -> members.get(claim.member())).orElse(null);
                 boolean owned = ClaimDecisions.ownerIndex(future.getOrDefault(row.key(), List.of()), self().id()) == 0;
-                found.getOrDefault(row.spec().type(), new ArrayList<>()).add(candidate(row, holder, owned));
+                Objects.requireNonNull(found.get(row.spec().type())).add(candidate(row, holder, owned));
             }
         }
         return found;

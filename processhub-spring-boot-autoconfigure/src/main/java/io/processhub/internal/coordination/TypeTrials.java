@@ -38,7 +38,10 @@ final class TypeTrials {
     private static final Backoff DELAY = new Backoff(Duration.ofSeconds(10), 2, Duration.ofMinutes(5));
 
     /** How long a child may take to arrive, and then to work. */
-    private static final Backoff DEADLINE = new Backoff(ReplicaCondition.STARTING_TIME, 2, Duration.ofMinutes(10));
+    private static final Backoff DEADLINE = new Backoff(ReplicaCondition.STARTING_TIME, 2, Duration.ofMinutes(15));
+
+    /** How long a requested child may seem immovable. It may only be slow to stop. */
+    private static final Duration STOP_TIME = Duration.ofSeconds(20);
 
     /** How long no child must be on offer. One that moves can be missed for a moment. */
     private static final Duration SETTLING_TIME = Duration.ofSeconds(2);
@@ -130,7 +133,7 @@ final class TypeTrials {
      * @param exists tests whether a child still exists and is not paused
      */
     void advance(List<Candidate> candidates, Predicate<ChildKey> exists) {
-        if (candidates.stream().anyMatch((child) -> child.status().counts())) {
+        if (candidates.stream().anyMatch((child) -> child.status().counts() || mayStillStop(child))) {
             this.countedAt = this.member.now();
         }
         if (candidates.stream().anyMatch((child) -> child.status().isLively())) {
@@ -152,6 +155,9 @@ final class TypeTrials {
 
     /** Stop waiting for a child that cannot come, or that fails elsewhere too. */
     private void exclude(Candidate child) {
+        if (mayStillStop(child)) {
+            return;
+        }
         if (!child.status().counts()) {
             this.suspects.remove(child.key());
         }
@@ -161,6 +167,12 @@ final class TypeTrials {
         }
     }
 
+    private boolean mayStillStop(Candidate child) {
+        Loan loan = this.loans.get(child.key());
+        return child.status() == WorkStatus.IMMOVABLE && loan != null
+                && !this.member.hasElapsed(STOP_TIME, loan.since());
+    }
+
     private void checkDeadline(ChildKey key) {
         Loan loan = this.loans.get(key);
         if (loan != null && !loan.arrived() && isHere(key)) {
@@ -168,8 +180,8 @@ final class TypeTrials {
             this.immovable = 0;
         }
         else if (loan != null && !hasPassed(key) && this.member.hasElapsed(deadline(), loan.since())) {
+            this.timedOut = true;
             if (loan.arrived()) {
-                this.timedOut = true;
                 fail(key, "it has not started, or has sent no heartbeat, within " + deadline().toSeconds() + " s");
             }
             this.loans.remove(key);
@@ -215,8 +227,8 @@ final class TypeTrials {
         this.suspects.removeAll(loans());
         if (this.failed) {
             this.nextTrial = this.member.now().plus(DELAY.delay(++this.failedTrials));
-            this.timeouts += this.timedOut ? 1 : 0;
         }
+        this.timeouts += this.timedOut ? 1 : 0;
         this.proven = !this.failed && this.suspects.isEmpty() && (this.completed || !this.loans.isEmpty());
         if (!this.proven) {
             this.loans.clear();

@@ -48,7 +48,7 @@ class BrokenReleasesClusterTest {
     /** Outlasts the second after which a child with heartbeats has worked. */
     private static final Duration WORK = Duration.ofMillis(1500);
 
-    /** Outlasts two further requests for probes. */
+    /** Outlasts a trial. */
     private static final Duration OBSERVATION = Duration.ofSeconds(12);
 
     private static final Set<String> CONNECTED = ConcurrentHashMap.newKeySet();
@@ -95,14 +95,15 @@ class BrokenReleasesClusterTest {
         WebMember broken = start(release, 2, settings);
 
         try {
-            await().until(() -> broken.get("/health/processHub").text().contains("type 'connection'"));
+            await().until(() -> broken.get("/health/processHub").text().contains("failed in its trial"));
             await().during(OBSERVATION).atMost(OBSERVATION.plus(TestApplications.LONG)).until(() -> {
                 assertThat(broken.get("/health/readiness").status()).as("readiness").isEqualTo(503);
                 assertThat(CONNECTED.size()).as("connections").isGreaterThanOrEqualTo(CHILDREN - 3);
                 return true;
             });
-            System.out.println(release.getSimpleName() + " " + settings + " leaves " + CONNECTED.size()
-                    + " connections: " + broken.get("/health/processHub/default").body().at("/details/reason"));
+            if (release != HangingConstructor.class && release != IgnoringTheInterrupt.class) {
+                await().until(() -> CONNECTED.size() == CHILDREN);
+            }
         }
         finally {
             RELEASE.release(1000);

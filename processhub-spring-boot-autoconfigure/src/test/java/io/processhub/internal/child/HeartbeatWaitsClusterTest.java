@@ -42,8 +42,11 @@ class HeartbeatWaitsClusterTest {
 
     private static final AtomicInteger HEARTBEATS = new AtomicInteger();
 
+    private static final AtomicInteger RUNS = new AtomicInteger();
+
     @BeforeEach
     void reset() {
+        RUNS.set(0);
         HEARTBEATS.set(0);
     }
 
@@ -114,6 +117,7 @@ class HeartbeatWaitsClusterTest {
 
     private static void assertThatTheFirstInstanceContinues(ProcessHubTemplate hub) {
         await().until(() -> HEARTBEATS.get() > 10);
+        assertThat(RUNS).hasValue(1);
         assertThat(hub.activeReplica("child").orElseThrow().incarnation()).isOne();
     }
 
@@ -140,6 +144,7 @@ class HeartbeatWaitsClusterTest {
 
         @Override
         public void run(ChildContext<Void> child) throws Exception {
+            RUNS.incrementAndGet();
             while (true) {
                 work();
                 child.heartbeat();

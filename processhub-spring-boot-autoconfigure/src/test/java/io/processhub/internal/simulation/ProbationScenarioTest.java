@@ -212,7 +212,7 @@ class ProbationScenarioTest {
         this.simulation.upstream().behave((node, _) -> old.contains(node) ? Behavior.IGNORES_STOP : Behavior.WORKS);
         SimNode fix = join("2", 1).getFirst();
 
-        run(25);
+        run(50);
 
         assertThat(fix.objection()).isNull();
     }
@@ -226,10 +226,22 @@ class ProbationScenarioTest {
         this.simulation.upstream().behave((node, _) -> old.contains(node) ? Behavior.CANNOT_EXPORT : Behavior.WORKS);
         SimNode fix = join("2", 1).getFirst();
 
-        run(90);
+        run(140);
 
         assertThat(fix.objection()).isNull();
         assertThat(fix.active()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 1, 30 })
+    void childrenThatAreSlowToStopAreStillTried(int children) {
+        startRelease(3, children, 1);
+        SimNode broken = join("2", 1).getFirst();
+        this.simulation.upstream().behave((node, _) -> node.equals(broken) ? Behavior.THROWS : Behavior.STOPS_SLOWLY);
+
+        downSeconds(60, children, broken);
+
+        assertThat(broken.objection()).contains("failed in its trial");
     }
 
     @Test

@@ -347,10 +347,15 @@ final class SimChildren {
         if (!ignores) {
             this.scheduler.after(this.scheduler.millis(0, longest), () -> end(child));
         }
+        else if (behavior(child) == SimUpstream.Behavior.STOPS_SLOWLY) {
+            this.scheduler.after(Duration.ofSeconds(12), () -> end(child));
+        }
     }
 
     boolean ignoresStop(SimChild child) {
-        return List.of(SimUpstream.Behavior.IGNORES_STOP, SimUpstream.Behavior.HANGS_AND_IGNORES_STOP)
+        return List
+            .of(SimUpstream.Behavior.STOPS_SLOWLY, SimUpstream.Behavior.IGNORES_STOP,
+                    SimUpstream.Behavior.HANGS_AND_IGNORES_STOP)
             .contains(behavior(child));
     }
 

@@ -39,6 +39,9 @@ final class SimUpstream {
         /** It sends no heartbeat, and its timeout is an hour. */
         IDLE,
 
+        /** It ends 12 s after a request to stop, which exceeds its grace period. */
+        STOPS_SLOWLY,
+
         IGNORES_STOP, HANGS_AND_IGNORES_STOP, CANNOT_EXPORT
 
     }
