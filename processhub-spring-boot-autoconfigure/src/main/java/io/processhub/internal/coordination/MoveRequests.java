@@ -258,7 +258,7 @@ final class MoveRequests {
      * instead. If the target has a standby, this member follows it and keeps its replica.
      */
     List<Member> redirected(ChildRecord row, List<Member> owners) {
-        if (this.pinned.contains(row.key()) || this.borrowed.contains(row.key())) {
+        if (this.pinned.contains(row.key()) || this.borrowed.contains(row.key()) && !isMoving(row.key())) {
             return withSelf(row, owners, 0);
         }
         Order wanted = this.orders.get(row.key());

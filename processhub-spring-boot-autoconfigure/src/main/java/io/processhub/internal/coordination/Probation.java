@@ -212,6 +212,9 @@ final class Probation {
         if (RestartHistory.isDone(child.condition().policy(), reason)) {
             trials.complete(child.key());
         }
+        else if (reason instanceof ExitReason.Stopped && child.condition().status(this.member.now()).isLively()) {
+            trials.stoppedWhileWorking();
+        }
         if (!child.condition().isFailure(reason, this.member.now())) {
             return false;
         }

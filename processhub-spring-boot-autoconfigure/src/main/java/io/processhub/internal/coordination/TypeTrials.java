@@ -73,6 +73,9 @@ final class TypeTrials {
     /** How many children could not leave their members since one last arrived. */
     private int immovable;
 
+    /** How many working children were stopped or moved on loan since one last failed. */
+    private int stopped;
+
     /** Whether a child of the current trial has failed. */
     private boolean failed;
 
@@ -179,6 +182,11 @@ final class TypeTrials {
             this.loans.put(key, new Loan(this.member.now(), true, loan.retry()));
             this.immovable = 0;
         }
+        else if (loan != null && loan.arrived() && !isHere(key)) {
+            // It was moved away manually, and must not be fetched again at once.
+            this.loans.remove(key);
+            this.nextTrial = this.member.now().plus(DELAY.initial());
+        }
         else if (loan != null && !hasPassed(key) && this.member.hasElapsed(deadline(), loan.since())) {
             this.timedOut = true;
             if (loan.arrived()) {
@@ -280,6 +288,7 @@ final class TypeTrials {
         if (loan != null) {
             this.refuted |= loan.retry();
             this.failed = true;
+            this.stopped = 0;
             this.proven = false;
             this.lastFailure = "Child '" + key + "' failed in its trial: " + error;
             remember(key, this.suspects);
@@ -295,6 +304,14 @@ final class TypeTrials {
     /** End the loan of a child that has completed its work. */
     void complete(ChildKey key) {
         this.completed |= this.loans.remove(key) != null;
+    }
+
+    /**
+     * Count a child that was working when it was stopped. Several of them replace a
+     * trial, because the application may never leave a child alone for long enough.
+     */
+    void stoppedWhileWorking() {
+        this.completed |= ++this.stopped >= REMEMBERED;
     }
 
     /** Accept the work of children that no proven member can run. */

@@ -386,6 +386,40 @@ class ProbationScenarioTest {
         assertThat(successor.isProven()).isEqualTo(ready);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void childrenThatLiveOnlyForSecondsDecideWhetherASuccessorIsReady(boolean broken) {
+        startRelease(3, 0, 1);
+        start(0, 3, 1);
+        SimNode old = this.simulation.alive().getFirst();
+        SimNode successor = joinBroken("2", broken ? Behavior.THROWS : Behavior.WORKS);
+
+        for (int from = 3; from < 45; from += 3) {
+            start(from, from + 3, 1);
+            this.simulation.client()
+                .stop(old, IntStream.range(from - 3, from).mapToObj((i) -> ChildKey.of("k" + i)).toList());
+            run(5);
+        }
+
+        assertThat(successor.isProven()).isEqualTo(!broken);
+    }
+
+    @Test
+    void manualMoveEndsALoanWithoutAFailure() {
+        startRelease(3, 30, 1);
+        SimNode old = this.simulation.alive().getFirst();
+        SimNode successor = join("2", 1).getFirst();
+        run(5);
+        ChildKey key = successor.active().keySet().iterator().next();
+
+        old.signal(new CoordinatorInput.Move(1, key, old.id()));
+        run(2);
+
+        assertThat(old.active()).containsKey(key);
+        run(8);
+        assertThat(successor.objection()).isNull();
+    }
+
     @Test
     void membersThatStartTogetherDoNotWaitForEachOther() {
         List<SimNode> members = join("1", 3);
