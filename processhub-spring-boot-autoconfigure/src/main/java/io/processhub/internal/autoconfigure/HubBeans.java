@@ -60,7 +60,6 @@ import io.processhub.internal.store.StateStore;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.CustomStores;
 import io.processhub.internal.store.jdbc.JdbcPresenceTable;
-import io.processhub.internal.store.jdbc.JdbcRegistryStore;
 import io.processhub.internal.store.jdbc.JdbcStates;
 import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
@@ -225,9 +224,7 @@ public final class HubBeans {
     }
 
     RegistryStore registryStore() {
-        DurableDatabase database = get(DurableDatabase.class);
-        return new JdbcRegistryStore(database.connections(), database.tables(), database.hubId(), configuredKeys(),
-                database.timeout());
+        return get(DurableDatabase.class).childTable(configuredKeys(), new WriteMonitor(Time::nanos));
     }
 
     DurableStates durableStates() {

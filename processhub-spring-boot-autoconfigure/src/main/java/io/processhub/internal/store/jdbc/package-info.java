@@ -2,7 +2,7 @@
  * JDBC support for persisting children and their state in the application's database, so
  * that they survive a restart of all members. The same database can serve as the arbiter
  * ({@link JdbcArbiter}). The stores that build on this package are
- * {@link io.processhub.internal.store.jdbc.JdbcRegistryStore} and
+ * {@link io.processhub.internal.store.jdbc.JdbcChildTable} and
  * {@link io.processhub.internal.store.jdbc.JdbcStates}. Tables written by any released
  * version remain readable.
  * <p>

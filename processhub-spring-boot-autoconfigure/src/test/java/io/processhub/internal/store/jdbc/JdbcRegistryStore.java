@@ -15,13 +15,10 @@ import io.processhub.internal.time.Time;
 import io.processhub.runtime.RegistryStore;
 
 /**
- * {@link RegistryStore} that persists a hub's registry in a database table, with one row
- * per child. Each save is one transaction. Several hubs may share the table.
+ * A {@link JdbcChildTable} that offers only the methods of {@link RegistryStore}, as an
+ * application's own store does.
  */
 public final class JdbcRegistryStore implements RegistryStore {
-
-    /** The default transaction timeout. */
-    public static final Duration TIME_LIMIT = Duration.ofSeconds(3);
 
     private final RegistryStore table;
 
