@@ -2,9 +2,9 @@ package io.processhub.internal.hazelcast.map;
 
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
-import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import com.hazelcast.spi.merge.MergingValue;
 import com.hazelcast.spi.merge.SplitBrainMergePolicy;
+import io.processhub.internal.hazelcast.wire.WireSerializable;
 import io.processhub.internal.hazelcast.wire.WireType;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * because Hazelcast instantiates it by name; use it only for registry maps.
  */
 public final class HigherEpochMergePolicy
-        implements SplitBrainMergePolicy<Object, MergingValue<Object>, Object>, IdentifiedDataSerializable {
+        implements SplitBrainMergePolicy<Object, MergingValue<Object>, Object>, WireSerializable {
 
     @Override
     public @Nullable Object merge(@Nullable MergingValue<Object> merging, @Nullable MergingValue<Object> existing) {
@@ -28,11 +28,6 @@ public final class HigherEpochMergePolicy
 
     private static @Nullable RegistryBucket bucket(@Nullable MergingValue<Object> value) {
         return (value == null) ? null : (RegistryBucket) value.getDeserializedValue();
-    }
-
-    @Override
-    public int getFactoryId() {
-        return WireType.FACTORY_ID;
     }
 
     @Override
