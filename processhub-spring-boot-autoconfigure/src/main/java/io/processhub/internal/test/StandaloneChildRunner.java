@@ -664,11 +664,6 @@ public final class StandaloneChildRunner {
             return (owner == 0) ? Role.ACTIVE : Role.PASSIVE;
         }
 
-        @Override
-        public boolean signals(Role role) {
-            return true;
-        }
-
     }
 
 }
