@@ -1,9 +1,9 @@
 package io.processhub.test;
 
 import com.hazelcast.config.Config;
-import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.instance.EndpointQualifier;
+import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.test.FreePorts;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -43,20 +43,13 @@ record IsolatedHazelcast(String clusterName) implements BeanPostProcessor {
         }
         // Avoid the default port, which other members probe.
         int port = FreePorts.first(1);
-        config.getNetworkConfig().setPort(port).setPortAutoIncrement(true).setJoin(disabledJoin());
-        config.getAdvancedNetworkConfig().setJoin(disabledJoin());
+        config.getNetworkConfig().setPort(port).setPortAutoIncrement(true).setJoin(TrainingRun.noJoin());
+        config.getAdvancedNetworkConfig().setJoin(TrainingRun.noJoin());
         if (config.getAdvancedNetworkConfig()
             .getEndpointConfigs()
             .get(EndpointQualifier.MEMBER) instanceof ServerSocketEndpointConfig members) {
             members.setPort(port).setPortAutoIncrement(true);
         }
-    }
-
-    private static JoinConfig disabledJoin() {
-        JoinConfig join = new JoinConfig();
-        join.getAutoDetectionConfig().setEnabled(false);
-        join.getMulticastConfig().setEnabled(false);
-        return join;
     }
 
     /**

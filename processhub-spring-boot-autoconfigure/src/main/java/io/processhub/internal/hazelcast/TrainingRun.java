@@ -37,7 +37,8 @@ public final class TrainingRun {
         });
     }
 
-    private static JoinConfig noJoin() {
+    /** Return a configuration with which a member looks for no others. */
+    public static JoinConfig noJoin() {
         JoinConfig join = new JoinConfig();
         join.getAutoDetectionConfig().setEnabled(false);
         join.getMulticastConfig().setEnabled(false);
