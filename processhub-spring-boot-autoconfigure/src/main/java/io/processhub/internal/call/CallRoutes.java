@@ -18,14 +18,10 @@ public interface CallRoutes {
     MemberId self();
 
     /** Return why the database cannot store an entity's ID, if that is known. */
-    default @Nullable String findEncodingProblem(ChildKey key) {
-        return null;
-    }
+    @Nullable String findEncodingProblem(ChildKey key);
 
     /** Return a likely cause to append to the message of a timeout, or an empty text. */
-    default String timeoutHint() {
-        return "";
-    }
+    String timeoutHint();
 
     List<Member> members();
 

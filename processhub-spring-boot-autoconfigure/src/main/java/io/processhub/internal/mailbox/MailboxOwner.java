@@ -21,9 +21,7 @@ public interface MailboxOwner {
     void restart();
 
     /** Return the owner of a call's transactions, or {@code null} without a database. */
-    default @Nullable TransactionOwner transactionOwner() {
-        return null;
-    }
+    @Nullable TransactionOwner transactionOwner();
 
     /** Receive calls that are not executed. */
     void returnCalls(List<IncomingCall> calls);
@@ -48,8 +46,6 @@ public interface MailboxOwner {
     void maintain(IncomingCall call);
 
     /** Send the result of work that has ended, and may have deleted the child. */
-    default void reply(MailboxWork work, CallResult result) {
-        work.reply(result);
-    }
+    void reply(MailboxWork work, CallResult result);
 
 }

@@ -62,9 +62,7 @@ public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullabl
 
         ReceiverState receiver();
 
-        default boolean isBeingErased() {
-            return false;
-        }
+        boolean isBeingErased();
 
         /** Return the limit under which the message has to wait for its turn. */
         @Nullable String occupiedLimit();

@@ -32,9 +32,7 @@ public record Receivers(Locator locator, Host host, ChildClient.Caller calls) {
         boolean hasUndefinedType(ChildKey key);
 
         /** Return a child's own record in this member's view of the registry. */
-        default Optional<ChildRecord> findRecord(ChildKey key) {
-            return Optional.empty();
-        }
+        Optional<ChildRecord> findRecord(ChildKey key);
 
     }
 

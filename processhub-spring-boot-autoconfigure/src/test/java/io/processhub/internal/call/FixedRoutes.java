@@ -41,6 +41,16 @@ class FixedRoutes implements CallRoutes {
     }
 
     @Override
+    public @Nullable String findEncodingProblem(ChildKey key) {
+        return null;
+    }
+
+    @Override
+    public String timeoutHint() {
+        return "";
+    }
+
+    @Override
     public List<Member> members() {
         return this.members;
     }

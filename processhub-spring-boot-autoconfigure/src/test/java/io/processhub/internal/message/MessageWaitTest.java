@@ -77,6 +77,12 @@ class MessageWaitTest {
 
     private record Given(@Nullable String running, @Nullable MessagePause pause, List<StoredMessage> front,
             ReceiverState receiver, @Nullable String occupiedLimit) implements MessageWait.Facts {
+
+        @Override
+        public boolean isBeingErased() {
+            return false;
+        }
+
     }
 
 }

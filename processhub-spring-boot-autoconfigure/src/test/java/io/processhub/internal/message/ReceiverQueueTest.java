@@ -2,6 +2,7 @@ package io.processhub.internal.message;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -10,6 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.time.Time;
@@ -117,6 +119,11 @@ class ReceiverQueueTest {
         @Override
         public boolean hasUndefinedType(ChildKey key) {
             return false;
+        }
+
+        @Override
+        public Optional<ChildRecord> findRecord(ChildKey key) {
+            return Optional.empty();
         }
 
         @Override

@@ -13,6 +13,7 @@ import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.logging.RepeatedFailures;
+import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.ChildObserver;
@@ -27,6 +28,7 @@ import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.transaction.StateBinding;
+import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.support.MemoryStateStore;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +89,16 @@ public final class TestStates {
 
             @Override
             public void restart() {
+            }
+
+            @Override
+            public @Nullable TransactionOwner transactionOwner() {
+                return null;
+            }
+
+            @Override
+            public void reply(MailboxWork work, CallResult result) {
+                work.reply(result);
             }
 
             @Override

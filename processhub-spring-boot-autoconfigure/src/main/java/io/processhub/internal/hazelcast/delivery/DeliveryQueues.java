@@ -51,9 +51,7 @@ record DeliveryQueues(DeliveryQueue votes, DeliveryQueue others) {
         /**
          * Return whether deliveries that are not urgent are repeated until they arrive.
          */
-        default boolean repeats() {
-            return false;
-        }
+        boolean repeats();
 
     }
 
