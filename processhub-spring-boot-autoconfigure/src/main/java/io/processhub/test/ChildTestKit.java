@@ -481,7 +481,7 @@ public final class ChildTestKit implements AutoCloseable {
                     (early) -> timed((ChildProcess<?>) instantiate(early), (EarlyContext) early),
                     UnaryOperator.identity(), null);
         }
-        EarlyContext early = new EarlyContext(this.spec, this.args);
+        EarlyContext early = new EarlyContext(this.spec, this.args, null);
         ChildProcess<?> child = (ChildProcess<?>) instantiate(early);
         return StandaloneChildRunner.Bean.of(timed(child, early), child.getClass());
     }

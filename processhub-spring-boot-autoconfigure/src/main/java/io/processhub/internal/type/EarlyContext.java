@@ -34,12 +34,8 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
     /**
      * Create the context of a child that has not started yet.
      * @param args the deserialized arguments
+     * @param stateType the type of its {@link State}, if it has one
      */
-    public EarlyContext(ChildSpec spec, @Nullable Object args) {
-        this(spec, args, null);
-    }
-
-    /** Create the context of a child that may have a {@link State} of the given type. */
     public EarlyContext(ChildSpec spec, @Nullable Object args, @Nullable Type stateType) {
         this.state = (stateType != null) ? new InjectedState(spec.key(), stateType) : null;
         this.spec = spec;
