@@ -1,5 +1,7 @@
 package io.processhub.support;
 
+import java.net.InetAddress;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +12,13 @@ import java.util.concurrent.CompletionStage;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.MergePreference;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.RegistryMap;
+import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCopy;
 import io.processhub.internal.store.StateStore;
@@ -101,6 +105,39 @@ public final class MemberPause {
             @Override
             public boolean isIdle() {
                 return cluster.isIdle();
+            }
+
+            @Override
+            public InetAddress inetAddress() {
+                return InetAddress.getLoopbackAddress();
+            }
+
+            @Override
+            public void forget(String node) {
+            }
+
+            @Override
+            public void prefer(MergePreference preference) {
+            }
+
+            @Override
+            public Duration roundTrip() {
+                return Duration.ZERO;
+            }
+
+            @Override
+            public boolean isMerging() {
+                return false;
+            }
+
+            @Override
+            public boolean isCallOnly() {
+                return false;
+            }
+
+            @Override
+            public SharedTexts texts() {
+                return LocalTexts.create();
             }
 
         };

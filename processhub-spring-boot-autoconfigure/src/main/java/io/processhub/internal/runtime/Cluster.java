@@ -28,9 +28,7 @@ public interface Cluster {
     String address();
 
     /** Return the IP address of {@link #address()}. */
-    default InetAddress inetAddress() {
-        return InetAddress.getLoopbackAddress();
-    }
+    InetAddress inetAddress();
 
     /**
      * Return the time that all nodes share. It comes from the oldest node, and does not
@@ -63,12 +61,10 @@ public interface Cluster {
     void remove(String node);
 
     /** Stop listing a node that has removed this one. */
-    default void forget(String node) {
-    }
+    void forget(String node);
 
     /** Specify what this node does while the cluster is split. */
-    default void prefer(MergePreference preference) {
-    }
+    void prefer(MergePreference preference);
 
     /**
      * Return whether all messages to other nodes, except votes, have been delivered or
@@ -77,27 +73,19 @@ public interface Cluster {
     boolean isIdle();
 
     /** Return how long the slowest node has recently taken to acknowledge messages. */
-    default Duration roundTrip() {
-        return Duration.ZERO;
-    }
+    Duration roundTrip();
 
     /**
      * Return whether this node is rejoining a cluster and has not merged its maps yet. It
      * sends no messages until then.
      */
-    default boolean isMerging() {
-        return false;
-    }
+    boolean isMerging();
 
     /** Return whether this node only calls the children of other nodes. */
-    default boolean isCallOnly() {
-        return false;
-    }
+    boolean isCallOnly();
 
     /** Return the small texts that the members of this hub share. */
-    default SharedTexts texts() {
-        return SharedTexts.local();
-    }
+    SharedTexts texts();
 
     /** Receives cluster events. */
     interface Listener {

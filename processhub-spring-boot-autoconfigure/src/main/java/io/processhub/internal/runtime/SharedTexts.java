@@ -1,6 +1,5 @@
 package io.processhub.internal.runtime;
 
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 
@@ -19,12 +18,6 @@ public interface SharedTexts {
      * text is removed.
      */
     boolean replace(String key, @Nullable String expected, String next);
-
-    /** Return texts that only this JVM sees. */
-    static SharedTexts local() {
-        ConcurrentMap<String, String> texts = new ConcurrentHashMap<>();
-        return of(() -> texts);
-    }
 
     static SharedTexts of(Supplier<? extends ConcurrentMap<String, String>> map) {
         return new SharedTexts() {

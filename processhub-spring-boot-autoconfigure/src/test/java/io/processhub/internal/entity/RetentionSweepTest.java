@@ -18,6 +18,7 @@ import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
 import io.processhub.internal.time.Time;
 import io.processhub.support.H2Databases;
+import io.processhub.support.LocalTexts;
 import io.processhub.support.ReadOnlyStateStore;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +47,7 @@ class RetentionSweepTest {
     @Test
     void onePollReadsSeveralPagesOfAFastStore() {
         await().until(() -> {
-            start(Duration.ZERO, SharedTexts.local()).poll();
+            start(Duration.ZERO, LocalTexts.create()).poll();
             return this.examined.containsAll(this.stored);
         });
     }
@@ -70,7 +71,7 @@ class RetentionSweepTest {
 
     @Test
     void restartedMemberContinuesThePassAndThenExaminesWhatItSkipped() {
-        SharedTexts texts = SharedTexts.local();
+        SharedTexts texts = LocalTexts.create();
         RetentionSweep first = start(Duration.ofMillis(100), texts);
         IntStream.range(0, 3).forEach((_) -> first.poll());
         assertThat(this.examined).hasSize(1500);
