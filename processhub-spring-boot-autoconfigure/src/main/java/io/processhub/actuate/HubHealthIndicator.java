@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.Hub;
+import io.processhub.Member;
 import io.processhub.Quorum;
 import io.processhub.internal.actuate.MessageBacklog;
 import io.processhub.internal.actuate.TlsHealth;
@@ -34,9 +35,9 @@ import org.springframework.context.Lifecycle;
  * </ul>
  * <p>
  * In the readiness group, a joining member is out of service while it is
- * {@linkplain io.processhub.Member.Status#UNPROVEN unproven}. Outside that group, it is
- * out of service while {@code failing-share} of a type's active replicas here are parked
- * or keep failing, if the type was working elsewhere and has never worked here.
+ * {@linkplain Member.Status#UNPROVEN unproven}. Outside that group, it is out of service
+ * while {@code failing-share} of a type's active replicas here are parked or keep
+ * failing, if the type was working elsewhere and has never worked here.
  * <p>
  * Under the {@code database} strategy, a member is also {@code OUT_OF_SERVICE} if it has
  * neither received the votes of all voters nor committed to the database for half of
@@ -136,6 +137,10 @@ public final class HubHealthIndicator implements HealthIndicator {
         if (!blocked.isEmpty()) {
             details.put("blocked",
                     Map.of("count", Math.max(blocked.size(), hub.monitor().blockedCount()), "longest", blocked));
+        }
+        List<String> unproven = hub.members().stream().filter(Member::isUnproven).map(Member::name).toList();
+        if (!unproven.isEmpty()) {
+            details.put("unprovenMembers", unproven);
         }
         Map<String, String> sources = hub.sourceProblems();
         if (!sources.isEmpty()) {

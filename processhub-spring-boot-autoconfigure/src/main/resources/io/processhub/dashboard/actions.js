@@ -236,7 +236,7 @@ export const eraseEntity = (context, { type, id }) => offer(context, "Erase", id
   () => act(context.hub, "erase", { type, id, dryRun: "true" }),
   async (counts) => {
     if (await ask(`Erase ${id}?`, `This erases ${erased(counts)}. Pending messages from other senders are given up, and their onFailure messages`
-      + " are sent. This cannot be undone.", "Erase")) {
+      + " are sent. This cannot be undone. It takes some seconds, and cannot complete while the application keeps writing to the entity.", "Erase")) {
       await perform(context, "erase", { type, id }, (result) => `Erased ${erased(result)}.`);
     }
   }), { class: "danger", key: "erase" });

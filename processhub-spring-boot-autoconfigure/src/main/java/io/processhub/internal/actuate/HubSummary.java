@@ -101,7 +101,16 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         add(warnings, "The database holds a long snapshot", hub.messages().snapshotProblem().orElse(null));
         hub.messages().pauses().describe(MAX_BLOCKED).forEach((pause) -> add(warnings, "Messages are paused", pause));
         add(warnings, "The last request to the arbiter database failed", vitals.arbiterFailure());
-        add(warnings, "This member has not proved itself", hub.probationObjection());
+        List<Member> members = hub.members();
+        members.stream()
+            .filter(Member::isUnproven)
+            .forEach((member) -> add(warnings, "Member " + member.name() + " has not proved itself",
+                    member.id().equals(hub.localMember().id()) ? hub.probationObjection()
+                            : "If this lasts, its release is halted. Its health names the cause."));
+        if (!members.isEmpty() && members.stream().noneMatch((member) -> member.isUp() || member.isUnproven())) {
+            add(warnings, "No member accepts children",
+                    "All are cordoned or leaving, so no child can start or be taken over.");
+        }
         hub.sourceProblems()
             .forEach((source, problem) -> add(warnings, "Child source " + source + " needs attention", problem));
         for (Message.Stalls report : hub.stalls()) {

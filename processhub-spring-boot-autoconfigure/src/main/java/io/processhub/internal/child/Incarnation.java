@@ -353,8 +353,12 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     private void onHeartbeat() {
         if (this.heartbeats != null && hasActiveRole() && this.heartbeats.beat(Time.now().toEpochMilli())) {
-            this.host.signal(new CoordinatorInput.Heartbeat(key(), startEpoch(), number()));
+            reportHeartbeats(false);
         }
+    }
+
+    private void reportHeartbeats(boolean quiet) {
+        this.host.signal(new CoordinatorInput.Heartbeats(key(), startEpoch(), number(), quiet));
     }
 
     /** Count the time since the last check, unless the child could not work in it. */
@@ -362,7 +366,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         if (this.heartbeats != null && !this.silent && hasActiveRole() && this.customized
                 && !StoreWait.isWaiting(thread()) && this.executionState.phase() == ExecutionState.Phase.RUNNING
                 && !this.executionState.mayBeFenced() && !this.work.holdsSections() && !this.acting.loader().isLoading()
-                && this.heartbeats.advance(nanos)) {
+                && this.heartbeats.advance(nanos, () -> reportHeartbeats(true))) {
             timeOut();
         }
     }

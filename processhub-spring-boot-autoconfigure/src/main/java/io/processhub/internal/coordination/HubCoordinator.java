@@ -367,7 +367,7 @@ public final class HubCoordinator {
                 this.parts.startHandler.up(up.key());
                 this.parts.stalled.started(up.key());
             }
-            case CoordinatorInput.Heartbeat heartbeat -> this.parts.restarts.heartbeat(heartbeat);
+            case CoordinatorInput.Heartbeats heartbeats -> this.parts.restarts.heartbeats(heartbeats);
             case CoordinatorInput.BeginProbation _ -> {
                 this.parts.probation.begin();
                 this.handshake.setUnproven(true);

@@ -21,7 +21,6 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.quorum.QuorumStatus;
 import io.processhub.internal.registry.Registry;
 import io.processhub.internal.restart.RestartHistory;
-import io.processhub.internal.restart.WorkStatus;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
@@ -152,7 +151,7 @@ final class Probation {
         Map<String, String> doubted = this.sources.objections();
         this.doubtedSources = doubted.keySet();
         objections.addAll(doubted.values());
-        this.objection = objections.isEmpty() ? null : String.join(" And ", objections);
+        this.objection = objections.isEmpty() ? null : String.join("; ", objections);
         if (this.objection == null) {
             this.moves.keepBorrowed();
             this.member.info("This member has proved itself, and now receives its share of the children.");
@@ -175,7 +174,7 @@ final class Probation {
     private boolean worksHere(String type) {
         return this.children.all()
             .anyMatch((child) -> child.spec().type().equals(type) && child.role() == Role.ACTIVE
-                    && child.status(this.member.now()) == WorkStatus.WORKING);
+                    && child.status(this.member.now()).hasLasted() && child.status(this.member.now()).isLively());
     }
 
     private Set<ChildKey> watched() {

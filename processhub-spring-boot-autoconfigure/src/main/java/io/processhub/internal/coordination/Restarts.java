@@ -133,10 +133,13 @@ final class Restarts {
         }
     }
 
-    void heartbeat(CoordinatorInput.Heartbeat signal) {
+    void heartbeats(CoordinatorInput.Heartbeats signal) {
         LocalChild child = this.children.find(signal.key(), signal.epoch(), signal.incarnation());
-        if (child != null) {
-            child.condition().heartbeat(this.member.now());
+        if (child != null && signal.quiet()) {
+            child.condition().quiet(this.member.now());
+        }
+        else if (child != null) {
+            child.condition().heartbeat();
             tryRecover(child);
         }
     }

@@ -51,7 +51,7 @@ final class SourceTrials {
         CoordinatorInput.SourceTried result = this.results.get(source);
         SourceStatus elsewhere = this.member.membership().sources().getOrDefault(source, SourceStatus.NONE);
         if (result == null || result.failure() != null) {
-            return (elsewhere.failedPolls() > 0) ? null : (result == null) ? "has not returned on this member yet."
+            return (elsewhere.failedPolls() > 0) ? null : (result == null) ? "has not returned on this member yet"
                     : "works elsewhere, but fails on this member: " + result.failure();
         }
         int[] running = { -elsewhere.missing() };
@@ -64,7 +64,7 @@ final class SourceTrials {
         });
         return (omitted[0] <= result.maxOmittedShare() * running[0]) ? null : "omits " + omitted[0] + " of its "
                 + running[0] + " running children on this member. If this release"
-                + " is meant to remove them, raise its processhub.sources.max-stopped-share (1 allows any number).";
+                + " is meant to remove them, raise its processhub.sources.max-stopped-share (1 allows any number)";
     }
 
 }

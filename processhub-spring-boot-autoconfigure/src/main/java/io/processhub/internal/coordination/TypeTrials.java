@@ -37,6 +37,12 @@ final class TypeTrials {
 
     private static final Backoff DELAY = new Backoff(Duration.ofSeconds(10), 2, Duration.ofMinutes(5));
 
+    /** A child that hangs is down until its deadline, so the next trial comes later. */
+    private static final int FAILURES_PER_TIMEOUT = 3;
+
+    /** How long the children of a passed trial stay if this member remains unproven. */
+    private static final Duration KEEP_TIME = Duration.ofSeconds(20);
+
     /** How long a child may take to arrive, and then to work. */
     private static final Backoff DEADLINE = new Backoff(ReplicaCondition.STARTING_TIME, 2, Duration.ofMinutes(15));
 
@@ -63,12 +69,16 @@ final class TypeTrials {
     /** When a child last counted. */
     private Instant countedAt;
 
-    /** When a child last was lively on another member. */
+    /** When a child last was sending heartbeats on another member, or needed none. */
     private Instant livelyAt = Instant.EPOCH;
 
     private int failedTrials;
 
-    private int timeouts;
+    /** How many trials have had a child that did not arrive. */
+    private int lateArrivals;
+
+    /** How many trials have timed out with children that were as slow elsewhere. */
+    private int slowStarts;
 
     /** How many children could not leave their members since one last arrived. */
     private int immovable;
@@ -79,8 +89,14 @@ final class TypeTrials {
     /** Whether a child of the current trial has failed. */
     private boolean failed;
 
-    /** Whether a child of the current trial has missed its deadline. */
+    /** Whether a child of the current trial has not arrived in time. */
+    private boolean late;
+
+    /** Whether a child of the latest trial has not worked in time. */
     private boolean timedOut;
+
+    /** When a trial last passed, or {@code null} if none has. */
+    private @Nullable Instant passedAt;
 
     private boolean needsHeartbeat;
 
@@ -94,6 +110,9 @@ final class TypeTrials {
     private boolean refuted;
 
     private boolean proven;
+
+    /** The children that are still here although their loans have ended. */
+    private List<ChildKey> unreturned = List.of();
 
     private @Nullable String lastFailure;
 
@@ -139,19 +158,38 @@ final class TypeTrials {
         if (candidates.stream().anyMatch((child) -> child.status().counts() || mayStillStop(child))) {
             this.countedAt = this.member.now();
         }
-        if (candidates.stream().anyMatch((child) -> child.status().isLively())) {
+        if (candidates.stream()
+            .map(Candidate::status)
+            .anyMatch((status) -> status.isLively() && status != WorkStatus.QUIET)) {
             this.livelyAt = this.member.now();
         }
         this.suspects.removeIf(exists.negate());
         this.loans.keySet().removeIf(exists.negate());
         candidates.forEach(this::exclude);
+        if (this.timedOut && this.loans.isEmpty() && candidates.stream()
+            .anyMatch((child) -> child.status() == WorkStatus.IDLE && this.suspects.contains(child.key()))) {
+            // It is no quicker elsewhere, so the deadline was too short.
+            this.timedOut = false;
+            this.slowStarts++;
+            this.failedTrials = 0;
+            this.nextTrial = this.member.now();
+        }
         if (!this.proven) {
             List.copyOf(loans()).forEach(this::checkDeadline);
             conclude();
         }
+        else if (this.passedAt != null && this.member.hasElapsed(KEEP_TIME, this.passedAt)) {
+            // Other new members may need them.
+            this.loans.clear();
+        }
+        this.unreturned = candidates.stream()
+            .filter(this::isBorrowed)
+            .map(Candidate::key)
+            .filter((key) -> !loans().contains(key))
+            .toList();
         // A child that has not returned may be stuck, and further ones would be too.
         if (!this.proven && this.loans.isEmpty() && !this.member.now().isBefore(this.nextTrial)
-                && this.immovable < REMEMBERED && candidates.stream().noneMatch(this::isBorrowed)) {
+                && this.immovable < REMEMBERED && this.unreturned.isEmpty()) {
             begin(candidates);
         }
     }
@@ -177,6 +215,7 @@ final class TypeTrials {
     }
 
     private void checkDeadline(ChildKey key) {
+        Duration deadline = DEADLINE.delay(this.slowStarts + 1);
         Loan loan = this.loans.get(key);
         if (loan != null && !loan.arrived() && isHere(key)) {
             this.loans.put(key, new Loan(this.member.now(), true, loan.retry()));
@@ -187,17 +226,15 @@ final class TypeTrials {
             this.loans.remove(key);
             this.nextTrial = this.member.now().plus(DELAY.initial());
         }
-        else if (loan != null && !hasPassed(key) && this.member.hasElapsed(deadline(), loan.since())) {
-            this.timedOut = true;
-            if (loan.arrived()) {
-                fail(key, "it has not started, or has sent no heartbeat, within " + deadline().toSeconds() + " s");
-            }
+        else if (loan != null && !loan.arrived()
+                && this.member.hasElapsed(DEADLINE.delay(this.lateArrivals + 1), loan.since())) {
+            this.late = true;
             this.loans.remove(key);
         }
-    }
-
-    private Duration deadline() {
-        return DEADLINE.delay(this.timeouts + 1);
+        else if (loan != null && loan.arrived() && !hasPassed(key) && this.member.hasElapsed(deadline, loan.since())) {
+            this.timedOut = true;
+            fail(key, "it has not started, or has sent no heartbeat, within " + deadline.toSeconds() + " s");
+        }
     }
 
     private @Nullable LocalChild local(ChildKey key) {
@@ -234,15 +271,18 @@ final class TypeTrials {
         }
         this.suspects.removeAll(loans());
         if (this.failed) {
-            this.nextTrial = this.member.now().plus(DELAY.delay(++this.failedTrials));
+            this.failedTrials += this.timedOut ? FAILURES_PER_TIMEOUT : 1;
+            this.nextTrial = this.member.now().plus(DELAY.delay(this.failedTrials));
         }
-        this.timeouts += this.timedOut ? 1 : 0;
-        this.proven = !this.failed && this.suspects.isEmpty() && (this.completed || !this.loans.isEmpty());
+        this.lateArrivals += this.late ? 1 : 0;
+        boolean passed = !this.failed && (this.completed || !this.loans.isEmpty());
+        this.passedAt = passed ? this.member.now() : this.passedAt;
+        this.proven = passed && this.suspects.isEmpty();
         if (!this.proven) {
             this.loans.clear();
         }
         this.failed = false;
-        this.timedOut = false;
+        this.late = false;
         this.completed = false;
     }
 
@@ -266,13 +306,17 @@ final class TypeTrials {
             .stream()
             .sorted(Comparator.comparing(Candidate::status)
                 .thenComparing((child) -> this.tried.contains(child.key()))
-                .thenComparing(Candidate::extraMoves));
+                .thenComparingInt(Candidate::extraMoves));
         Stream.concat(retries.stream(), others).distinct().limit(LOANS).forEach((child) -> {
-            boolean retry = this.suspects.contains(child.key()) && child.status().hasLasted();
+            boolean retry = this.suspects.contains(child.key()) && child.status().hasLasted()
+                    && child.status().isLively();
             this.loans.put(child.key(), new Loan(this.member.now(), false, retry));
             remember(child.key(), this.tried);
         });
-        this.needsHeartbeat = !this.member.hasElapsed(ReplicaCondition.IDLE_TIME, this.livelyAt);
+        this.timedOut = false;
+        this.needsHeartbeat = this.passedAt == null
+                && (!this.member.hasElapsed(ReplicaCondition.IDLE_TIME, this.livelyAt)
+                        || available.values().stream().anyMatch((child) -> child.status().isLively()));
     }
 
     private static void remember(ChildKey key, SequencedSet<ChildKey> keys) {
@@ -292,7 +336,8 @@ final class TypeTrials {
             this.proven = false;
             this.lastFailure = "Child '" + key + "' failed in its trial: " + error;
             remember(key, this.suspects);
-            this.member.warn(this.lastFailure + ". It returns to a proven member, and this member stays unready.");
+            this.member.warn(this.lastFailure
+                    + ". It returns to a proven member once it has ended, and this member stays unready.");
         }
     }
 
@@ -328,12 +373,20 @@ final class TypeTrials {
         if (this.proven || !counts && !this.refuted) {
             return null;
         }
-        String step = !this.loans.isEmpty() ? "This member is trying " + loans() + "."
-                : this.member.now().isBefore(this.nextTrial) ? "The next trial begins in "
-                        + Duration.between(this.member.now(), this.nextTrial).toSeconds() + " s."
-                        : "This member is waiting for a child to try.";
-        return "type '" + this.type + "' has not worked on this member. " + step
+        return "type '" + this.type + "' has not worked on this member. " + describeNextStep()
                 + ((this.lastFailure != null) ? " " + this.lastFailure : "");
+    }
+
+    private String describeNextStep() {
+        if (!this.loans.isEmpty()) {
+            return "This member is trying " + loans() + ".";
+        }
+        if (this.unreturned.stream().anyMatch(this.children::isStuck)) {
+            return "The borrowed children " + this.unreturned + " do not end, and are down until you stop this member.";
+        }
+        return this.member.now().isBefore(this.nextTrial)
+                ? "The next trial begins in " + Duration.between(this.member.now(), this.nextTrial).toSeconds() + " s."
+                : "This member is waiting for a child that works elsewhere and is not on loan.";
     }
 
 }

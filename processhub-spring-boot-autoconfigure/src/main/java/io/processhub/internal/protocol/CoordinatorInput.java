@@ -251,8 +251,8 @@ public sealed interface CoordinatorInput {
     record AddressLost(boolean lost) implements CoordinatorInput {
     }
 
-    /** An active instance has sent its first heartbeat, or its first for a minute. */
-    record Heartbeat(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
+    /** An active instance has begun to send heartbeats, or has become quiet. */
+    record Heartbeats(ChildKey key, long epoch, int incarnation, boolean quiet) implements CoordinatorInput {
 
     }
 

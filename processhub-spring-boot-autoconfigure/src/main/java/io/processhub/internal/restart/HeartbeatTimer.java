@@ -8,8 +8,8 @@ import java.time.Duration;
  */
 public final class HeartbeatTimer {
 
-    /** How often the heartbeats of a replica are reported, in milliseconds. */
-    private static final long REPORT_INTERVAL = 60_000;
+    /** How long a replica must have sent no heartbeat to be reported as quiet. */
+    private static final Duration QUIET_TIME = Duration.ofSeconds(10);
 
     private final Duration timeout;
 
@@ -17,7 +17,7 @@ public final class HeartbeatTimer {
 
     private volatile boolean reset;
 
-    private volatile long reportedAt;
+    private volatile boolean reported;
 
     private long silence;
 
@@ -28,20 +28,20 @@ public final class HeartbeatTimer {
     /**
      * Record a heartbeat.
      * @param now the time in milliseconds since 1970
-     * @return whether to report it, as the first in the replica's role or for a minute
+     * @return whether to report it, as the first since the replica was promoted or quiet
      */
     public boolean beat(long now) {
-        boolean first = Math.abs(now - this.reportedAt) >= REPORT_INTERVAL;
+        boolean first = !this.reported;
         this.lastHeartbeat = now;
         this.reset = true;
-        this.reportedAt = first ? now : this.reportedAt;
+        this.reported = true;
         return first;
     }
 
     /** Begin a new period, because the replica has to connect again. */
     public void restart() {
         this.reset = true;
-        this.reportedAt = 0;
+        this.reported = false;
     }
 
     /** Return the time of the last heartbeat in milliseconds since 1970, or 0. */
@@ -49,12 +49,20 @@ public final class HeartbeatTimer {
         return this.lastHeartbeat;
     }
 
-    /** Add time in which the replica could work, and return whether it has timed out. */
-    public boolean advance(long nanos) {
+    /**
+     * Add time in which the replica could work, and return whether it has timed out.
+     * @param onQuiet called when its heartbeats have paused for some seconds
+     */
+    public boolean advance(long nanos, Runnable onQuiet) {
         this.silence += nanos;
         if (this.reset) {
             this.reset = false;
             this.silence = 0;
+        }
+        if (this.reported && this.silence >= QUIET_TIME.toNanos()) {
+            // In this order, so that the report of the next heartbeat arrives later.
+            onQuiet.run();
+            this.reported = false;
         }
         return this.silence >= this.timeout.toNanos();
     }

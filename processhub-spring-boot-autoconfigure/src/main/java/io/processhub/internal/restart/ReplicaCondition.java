@@ -27,7 +27,7 @@ public final class ReplicaCondition {
     /** How long a child may take to send its first heartbeat before it counts as idle. */
     public static final Duration STARTING_TIME = Duration.ofSeconds(30);
 
-    /** How long a heartbeat is recent. Only one per minute is reported. */
+    /** How long a child may be quiet before it counts as idle. */
     public static final Duration IDLE_TIME = Duration.ofMinutes(2);
 
     /** How long a child must be active without a failure to show that it works. */
@@ -76,8 +76,11 @@ public final class ReplicaCondition {
      */
     private @Nullable Instant workingSince;
 
-    /** The last reported heartbeat since that time. */
-    private @Nullable Instant lastHeartbeat;
+    /**
+     * Until when it has sent heartbeats since that time, which is {@link Instant#MAX}
+     * while it still does.
+     */
+    private @Nullable Instant heartbeatsUntil;
 
     /** Whether the last failure has come before the replica had worked. */
     private boolean failedEarly;
@@ -153,6 +156,9 @@ public final class ReplicaCondition {
     }
 
     public void up(Instant now, boolean sendsHeartbeats) {
+        if (!this.heartbeat) {
+            quiet(now);
+        }
         this.runningSince = now;
         this.workingSince = Objects.requireNonNullElse(this.workingSince, now);
         this.sendsHeartbeats = sendsHeartbeats;
@@ -163,9 +169,14 @@ public final class ReplicaCondition {
         return this.runningSince != null;
     }
 
-    public void heartbeat(Instant now) {
+    public void heartbeat() {
         this.heartbeat = true;
-        this.lastHeartbeat = now;
+        this.heartbeatsUntil = Instant.MAX;
+    }
+
+    /** Record that the heartbeats have paused, or that their instance has ended. */
+    public void quiet(Instant now) {
+        this.heartbeatsUntil = Instant.MAX.equals(this.heartbeatsUntil) ? now : this.heartbeatsUntil;
     }
 
     /** Take the role of a claim. A promoted standby also takes its problem. */
@@ -173,7 +184,7 @@ public final class ReplicaCondition {
         if (claim.role() == Role.ACTIVE && this.role == Role.PASSIVE) {
             this.runningSince = isUp() ? now : null;
             this.workingSince = this.runningSince;
-            this.lastHeartbeat = null;
+            this.heartbeatsUntil = null;
             this.heartbeat = false;
             this.failedEarly = claim.condition() == Condition.FAILING;
             this.problem = (claim.problem() != null) ? claim.problem() : this.problem;
@@ -201,9 +212,9 @@ public final class ReplicaCondition {
     public RestartDecision exited(ExitReason reason, Instant now) {
         Duration run = runTime(now);
         if (isFailure(reason, now)) {
-            this.failedEarly = !hasLasted(now) || needsHeartbeat() && this.lastHeartbeat == null;
+            this.failedEarly = !hasLasted(now) || needsHeartbeat() && this.heartbeatsUntil == null;
             this.workingSince = null;
-            this.lastHeartbeat = null;
+            this.heartbeatsUntil = null;
         }
         // With heartbeats, a run counts as long enough for any policy, or not at all.
         boolean connected = this.heartbeat && hasRunFor(MIN_RUN, now);
@@ -266,7 +277,8 @@ public final class ReplicaCondition {
     public WorkStatus status(Instant now) {
         boolean lively = this.workingSince != null && (!this.sendsHeartbeats || hasRecentHeartbeat(now));
         if (lively && hasLasted(now)) {
-            return WorkStatus.WORKING;
+            return (!this.sendsHeartbeats || Instant.MAX.equals(this.heartbeatsUntil)) ? WorkStatus.WORKING
+                    : WorkStatus.QUIET;
         }
         if (hasElapsed(STARTING_TIME, this.workingSince, now)) {
             return WorkStatus.IDLE;
@@ -275,7 +287,7 @@ public final class ReplicaCondition {
     }
 
     private boolean hasRecentHeartbeat(Instant now) {
-        return this.lastHeartbeat != null && !hasElapsed(IDLE_TIME, this.lastHeartbeat, now);
+        return this.heartbeatsUntil != null && now.minus(IDLE_TIME).isBefore(this.heartbeatsUntil);
     }
 
     private static boolean hasElapsed(Duration time, @Nullable Instant since, Instant now) {

@@ -7,15 +7,18 @@ package io.processhub.internal.restart;
 public enum WorkStatus {
 
     /**
-     * It has run for the trial time without a failure, and has recently sent a heartbeat
-     * if its type sends any.
+     * It has run for the trial time without a failure, and is sending heartbeats if its
+     * type sends any.
      */
     WORKING,
 
     /** It would be {@link #WORKING}, but has not run for long enough. */
     YOUNG,
 
-    /** It would be {@link #WORKING}, but has sent no heartbeat recently. */
+    /** It would be {@link #WORKING}, but its heartbeats have paused for some seconds. */
+    QUIET,
+
+    /** It would be {@link #WORKING}, but has sent no heartbeat for minutes, or ever. */
     IDLE,
 
     /** It is about to run, or about to send its first heartbeat. */
@@ -34,12 +37,12 @@ public enum WorkStatus {
 
     /** Return whether the child has run for the trial time without a failure. */
     public boolean hasLasted() {
-        return this == WORKING || this == IDLE;
+        return this == WORKING || this == QUIET || this == IDLE;
     }
 
-    /** Return whether the child sends heartbeats, or needs none. */
+    /** Return whether the child has recently sent a heartbeat, or needs none. */
     public boolean isLively() {
-        return this == WORKING || this == YOUNG;
+        return this == WORKING || this == YOUNG || this == QUIET;
     }
 
 }

@@ -33,6 +33,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubOperations;
 import io.processhub.StartOptions;
+import io.processhub.internal.SourceStatus;
 import io.processhub.internal.chain.Execution;
 import io.processhub.internal.chain.Kind;
 import io.processhub.internal.logging.EscapingLogger;
@@ -138,7 +139,7 @@ final class SourceLoop {
         this.types = types;
         this.settings = settings;
         this.coordinator = coordinator;
-        this.report = new SourceReport(name, events, coordinator::post);
+        this.report = new SourceReport(name, events, coordinator::post, this::registered);
         this.missing = new MissingChildren(settings);
         this.thread = Threads.virtual("processhub-source-" + name).start(this::run);
     }
@@ -434,7 +435,7 @@ final class SourceLoop {
             return expired;
         }
         if (this.missing.areTooMany(removed.size() - expired.size(), before.size())) {
-            this.report.omitted(before.size(), removed.size() - expired.size(), describeKept());
+            this.report.kept(before.size(), removed.size() - expired.size(), describeKept());
         }
         else {
             this.report.resolved();
@@ -456,7 +457,7 @@ final class SourceLoop {
             String next = (stops && this.settings.maxStoppedShare() == 0) ? "; stop the missing children manually"
                     : "; a child is " + (stops ? "stopped" : "paused") + " when it is missing from "
                             + MissingChildren.CONFIRMATIONS + " polls in a row";
-            this.report.omitted(all, gone.size() - confirmed.size(), reason + next);
+            this.report.unconfirmed(all, gone.size() - confirmed.size(), reason + next);
         }
         return confirmed;
     }
@@ -521,6 +522,16 @@ final class SourceLoop {
         }
     }
 
+    private SourceStatus registered() {
+        List<ChildRecord> rows = this.hub.registry().withMetadata(ChildSource.METADATA, this.name);
+        int kept = countKept(rows);
+        return new SourceStatus(null, 0, rows.size() - kept, 0, kept, 0, List.of());
+    }
+
+    private static int countKept(List<ChildRecord> rows) {
+        return (int) rows.stream().filter((row) -> row.spec().metadata().containsKey(MissingChildren.SINCE)).count();
+    }
+
     private void reportApplied(SourceSnapshot answer, List<ChildError> errors) {
         List<ChildRecord> omitted = this.hub.registry()
             .withMetadata(ChildSource.METADATA, this.name)
@@ -528,10 +539,7 @@ final class SourceLoop {
             .filter((row) -> !answer.named().contains(row.key()))
             .toList();
         this.report.applied(answer.named().size(), (int) omitted.stream().filter((row) -> !row.isPaused()).count(),
-                (int) omitted.stream()
-                    .filter((row) -> row.spec().metadata().containsKey(MissingChildren.SINCE))
-                    .count(),
-                errors);
+                countKept(omitted), errors);
     }
 
 }

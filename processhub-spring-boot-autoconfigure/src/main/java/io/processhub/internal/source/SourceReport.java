@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import io.processhub.ChildError;
 import io.processhub.Claim;
 import io.processhub.ProcessHubEvent;
 import io.processhub.internal.SourceStatus;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.CoordinatorInput;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +35,9 @@ final class SourceReport {
 
     private final Consumer<CoordinatorInput> coordinator;
 
+    /** Derives a status from the registry, for a member whose first poll fails. */
+    private final Supplier<SourceStatus> registered;
+
     private @Nullable SourceStatus published;
 
     private @Nullable String problem;
@@ -42,7 +47,9 @@ final class SourceReport {
 
     private Set<String> loggedErrors = Set.of();
 
-    SourceReport(String name, Consumer<ProcessHubEvent> events, Consumer<CoordinatorInput> coordinator) {
+    SourceReport(String name, Consumer<ProcessHubEvent> events, Consumer<CoordinatorInput> coordinator,
+            Supplier<SourceStatus> registered) {
+        this.registered = registered;
         this.name = name;
         this.events = events;
         this.coordinator = coordinator;
@@ -70,16 +77,26 @@ final class SourceReport {
     }
 
     void pollFailed(int children, Exception failure) {
-        failed("The poll failed: " + failure);
+        failed("The poll failed: " + FailureText.withRoot(failure));
         if (isNew(failure.getClass().getName(), children, children, "the poll failed: " + failure)) {
             log.warn("Failed to poll source {}. Its {} children keep running, and the hub will poll again.", this.name,
                     children, failure);
         }
     }
 
-    /** Note that omitted children are not stopped yet. {@link #applied} publishes it. */
-    void omitted(int children, int missing, String reason) {
+    /** Note that omitted children still run. {@link #applied} publishes it. */
+    void unconfirmed(int children, int missing, String reason) {
         this.problem = missing + " children are not stopped yet: " + reason;
+        logOmitted(children, missing, reason);
+    }
+
+    /** Log that many children are kept, which the status shows by their number. */
+    void kept(int children, int missing, String reason) {
+        this.problem = null;
+        logOmitted(children, missing, reason);
+    }
+
+    private void logOmitted(int children, int missing, String reason) {
         if (isNew(reason.replaceAll("\\d+", ""), children, missing, reason)) {
             log.warn("Source {} omitted {} of its children, which are not stopped yet: {}", this.name, missing, reason);
         }
@@ -119,10 +136,9 @@ final class SourceReport {
     }
 
     private void publishProblem(String description, int failures) {
-        SourceStatus last = Objects.requireNonNullElse(this.published, SourceStatus.NONE);
+        SourceStatus last = Objects.requireNonNullElseGet(this.published, this.registered);
         publish(new SourceStatus(description.substring(0, Math.min(description.length(), MAX_PROBLEM_LENGTH)),
-                last.failedPolls() + failures, last.returned(), last.missing(), last.kept(), last.rejected(),
-                last.rejections()));
+                last.failedPolls() + failures, last.returned(), last.missing(), last.kept(), 0, List.of()));
     }
 
     private void publish(@Nullable SourceStatus status) {

@@ -105,6 +105,8 @@ class RolloutClusterTest {
         assertHalts(broken, "2", children);
         assertThat(reason(broken)).contains("type 'connection'", "failed in its trial");
         assertThat(isReady(old)).isTrue();
+        assertThat(old.get("/health/processHub/default").body().at("/details/unprovenMembers")).hasSize(1);
+        assertThat(old.get("/processhub/default/summary").text()).contains("has not proved itself");
         assertThat(old.hub().members()).last().extracting((member) -> member.status().name()).isEqualTo("UNPROVEN");
     }
 

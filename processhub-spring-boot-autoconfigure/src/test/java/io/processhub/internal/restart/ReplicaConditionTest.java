@@ -53,8 +53,10 @@ class ReplicaConditionTest {
             heartbeats | 60                                  | HEALTHY    | IDLE
             heartbeats | beat                                | HEALTHY    | YOUNG
             heartbeats | beat 10                             | HEALTHY    | WORKING
-            heartbeats | beat 120                            | HEALTHY    | IDLE
-            heartbeats | beat 120 beat                       | HEALTHY    | WORKING
+            heartbeats | beat quiet 119                      | HEALTHY    | QUIET
+            heartbeats | beat quiet 120                      | HEALTHY    | IDLE
+            heartbeats | beat quiet 120 beat                 | HEALTHY    | WORKING
+            heartbeats | beat 20 return 120                  | RECOVERING | IDLE
             heartbeats | fail 60                             | RECOVERING | IDLE
             heartbeats | fail beat 2                         | HEALTHY    | FAILING
             heartbeats | beat 1 fail 1                       | RECOVERING | FAILING
@@ -73,7 +75,8 @@ class ReplicaConditionTest {
         ReplicaCondition replica = start(type.equals("standby") ? ACTIVE.with(Role.PASSIVE) : ACTIVE, heartbeats);
         for (String event : events.split(" ", -1)) {
             switch (event) {
-                case "beat" -> replica.heartbeat(this.now);
+                case "beat" -> replica.heartbeat();
+                case "quiet" -> replica.quiet(this.now);
                 case "promote" -> replica.follow(ACTIVE, this.now);
                 case "fail" -> restart(replica, new ExitReason.Failed("boom"), heartbeats);
                 case "return" -> restart(replica, new ExitReason.Completed(), heartbeats);

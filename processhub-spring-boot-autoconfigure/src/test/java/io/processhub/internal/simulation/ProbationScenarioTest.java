@@ -421,6 +421,59 @@ class ProbationScenarioTest {
     }
 
     @Test
+    void childrenThatHaveBecomeIdleDoNotDelayAHealthyRelease() {
+        this.simulation.setup().useHeartbeats();
+        startRelease(3, 30, 1);
+        this.simulation.upstream().behave((_, key) -> key.value().equals("k7") ? Behavior.WORKS : Behavior.IDLE);
+        run(15);
+        SimNode successor = join("2", 1).getFirst();
+
+        run(15);
+
+        assertThat(successor.objection()).isNull();
+    }
+
+    @Test
+    void healthyReleaseWithASlowFirstHeartbeatBecomesReady() {
+        this.simulation.setup().useHeartbeats();
+        this.simulation.upstream().behave((_, _) -> Behavior.STARTS_SLOWLY);
+        startRelease(3, 30, 1);
+        run(60);
+        SimNode successor = join("2", 1).getFirst();
+
+        run(150);
+
+        assertThat(successor.objection()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 1, 12 })
+    void releaseThatHangsWithinItsHeartbeatTimeoutDoesNoGrowingHarm(int children) {
+        this.simulation.setup().useHeartbeats();
+        startRelease(3, children, 1);
+        SimNode broken = joinBroken("2", Behavior.IDLE);
+
+        assertThat(downSeconds(120, children, broken)).isLessThan(65);
+        assertThat(downSeconds(1000, children, broken)).isLessThan(100);
+    }
+
+    @Test
+    void haltedMemberReturnsWorkingChildrenForAnotherNewMember() {
+        this.simulation.setup().useSource("sites");
+        startRelease(3, 1, 1);
+        SimNode halted = join("2", 1).getFirst();
+        run(15);
+        assertThat(halted.active()).hasSize(1);
+        SimNode fix = join("3", 1).getFirst();
+        fix.signal(new CoordinatorInput.SourceTried("sites", Set.of(), null, 0.5));
+
+        run(35);
+
+        assertThat(fix.objection()).isNull();
+        assertThat(halted.isProven()).isFalse();
+    }
+
+    @Test
     void membersThatStartTogetherDoNotWaitForEachOther() {
         List<SimNode> members = join("1", 3);
         run(5);

@@ -236,17 +236,22 @@ final class SimChildren {
     private void sendOrMissHeartbeat(SimChild child, Duration step) {
         HeartbeatTimer timer = child.heartbeats();
         if (timer == null || !child.isActive() || !child.isUp() || child.isStopping() || child.hasTimedOut()
-                || !this.node.hasLease(child.key()) || behavior(child) == SimUpstream.Behavior.IDLE) {
+                || !this.node.hasLease(child.key())) {
             return;
         }
         if (this.simulation.upstream().serves(this.node, child) && timer.beat(this.scheduler.now().toEpochMilli())) {
-            this.node.signal(new CoordinatorInput.Heartbeat(child.key(), child.startEpoch(), child.incarnation()));
+            this.node.signal(heartbeats(child, false));
         }
-        if (timer.advance(step.toNanos())) {
+        if (timer.advance(step.toNanos(), () -> this.node.signal(heartbeats(child, true)))
+                && !List.of(SimUpstream.Behavior.IDLE, SimUpstream.Behavior.STARTS_SLOWLY).contains(behavior(child))) {
             assertThat(child.isHanging()).as("%s has timed out, and hangs", child).isTrue();
             child.timeOut();
             this.node.signal(new CoordinatorInput.ChildFenced(child.key(), child.startEpoch(), child.incarnation()));
         }
+    }
+
+    private static CoordinatorInput heartbeats(SimChild child, boolean quiet) {
+        return new CoordinatorInput.Heartbeats(child.key(), child.startEpoch(), child.incarnation(), quiet);
     }
 
     private SimUpstream.Behavior behavior(SimChild child) {

@@ -3,7 +3,9 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
@@ -17,6 +19,8 @@ final class SimUpstream {
     private final Scheduler scheduler;
 
     private final List<Connection> connections = new ArrayList<>();
+
+    private final Map<ChildKey, Instant> connectedAt = new HashMap<>();
 
     private Predicate<SimNode> refused = (_) -> false;
 
@@ -38,6 +42,9 @@ final class SimUpstream {
 
         /** It sends no heartbeat, and its timeout is an hour. */
         IDLE,
+
+        /** It sends its first heartbeat after 45 s, and its timeout is an hour. */
+        STARTS_SLOWLY,
 
         /** It ends 12 s after a request to stop, which exceeds its grace period. */
         STOPS_SLOWLY,
@@ -75,7 +82,10 @@ final class SimUpstream {
 
     /** Return whether a child does useful work on a member. */
     boolean serves(SimNode node, SimChild child) {
-        return !child.isHanging() && !List.of(Behavior.THROWS, Behavior.IDLE).contains(behavior(node, child.key()));
+        boolean connecting = behavior(node, child.key()) == Behavior.STARTS_SLOWLY && this.scheduler.now()
+            .isBefore(this.connectedAt.getOrDefault(child.key(), Instant.EPOCH).plusSeconds(45));
+        return !connecting && !child.isHanging()
+                && !List.of(Behavior.THROWS, Behavior.IDLE).contains(behavior(node, child.key()));
     }
 
     void acceptAll() {
@@ -85,6 +95,7 @@ final class SimUpstream {
     /** Record that a replica has begun to work in the active role. */
     void connect(SimNode node, SimChild child) {
         this.connections.add(new Connection(child.key(), this.scheduler.now()));
+        this.connectedAt.put(child.key(), this.scheduler.now());
         Behavior behavior = behavior(node, child.key());
         if (this.ignored.test(node) || behavior == Behavior.HANGS || behavior == Behavior.HANGS_AND_IGNORES_STOP) {
             child.hang();

@@ -1,5 +1,6 @@
 package io.processhub.internal.source;
 
+import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,7 +60,7 @@ class SourceVisibilityClusterTest {
     @Test
     void failingPollsAreCounted() {
         table = () -> {
-            throw new IllegalStateException("No such column");
+            throw new IllegalStateException("Bad SQL", new SQLException("No such column"));
         };
 
         awaitOnAllMembers("No such column");
