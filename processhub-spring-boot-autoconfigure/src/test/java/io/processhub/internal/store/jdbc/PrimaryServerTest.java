@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 import javax.sql.DataSource;
@@ -29,11 +31,13 @@ import io.processhub.support.MariaDbServer;
 import io.processhub.support.MySqlServer;
 import io.processhub.support.PostgresServer;
 import io.processhub.support.TestDatabase;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -124,8 +128,7 @@ class PrimaryServerTest {
                 @Override
                 public Connection getConnection() throws SQLException {
                     // The relay counts only the round trips of the pool's connection.
-                    boolean watcher = Thread.currentThread().getName().startsWith("processhub-primary-check");
-                    return DriverManager.getConnection(watcher ? server.url() : relay.url());
+                    return DriverManager.getConnection(isOnWatcherThread() ? server.url() : relay.url());
                 }
             };
             try (HubConnectionPool pool = new HubConnectionPool(driver, this.primary, () -> driver,
@@ -137,8 +140,7 @@ class PrimaryServerTest {
                 });
                 query.run();
                 query.run();
-                Object watcher = ReflectionTestUtils.getField(this.primary, "watcher");
-                await().until(() -> ReflectionTestUtils.getField(watcher, "current") != null);
+                awaitWatcher();
                 // No time passes between the queries, so the connection is never idle.
                 try (FrozenTime _ = new FrozenTime()) {
                     query.run();
@@ -147,6 +149,94 @@ class PrimaryServerTest {
                     query.run();
                     assertThat(relay.trips() - before).isEqualTo(2);
                 }
+            }
+        }
+    }
+
+    @Test
+    void theArbitersReadsReplaceOtherChecksWhileItsConnectionLasts() {
+        try (TestDatabase server = TestDatabase.postgres()) {
+            createRecord(server.database(), 1);
+            AtomicInteger poolChecks = new AtomicInteger();
+            AtomicInteger watcherChecks = new AtomicInteger();
+            DataSource driver = new DriverManagerDataSource(server.url() + "&ApplicationName=witnessed") {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    return countingChecks(super.getConnection(), isOnWatcherThread() ? watcherChecks : poolChecks);
+                }
+            };
+            try (Readers readers = readers(driver, TIMEOUT, 1); FrozenTime _ = new FrozenTime()) {
+                readers.awaitRecord(1);
+                awaitWatcher();
+                // The pool's last use must follow the arbiter's login.
+                Time.advance(Duration.ofMillis(1));
+                readers.readByStore();
+                LongFunction<Integer> checksAfterIdling = (millis) -> {
+                    Time.advance(Duration.ofMillis(millis));
+                    readers.readByArbiter();
+                    poolChecks.set(0);
+                    assertThat(readers.readByStore()).isOne();
+                    return poolChecks.get();
+                };
+
+                assertThat(checksAfterIdling.apply(1000)).isZero();
+                await().during(Duration.ofMillis(1200)).until(() -> watcherChecks.getAndSet(0) == 0);
+                assertThat(checksAfterIdling.apply(3000)).isOne();
+                server.jdbc()
+                    .execute("select pg_terminate_backend(pid, 60000) from pg_stat_activity"
+                            + " where application_name = 'witnessed'");
+                assertThat(checksAfterIdling.apply(1000)).isPositive();
+            }
+        }
+    }
+
+    private void awaitWatcher() {
+        Object watcher = ReflectionTestUtils.getField(this.primary, "watcher");
+        await().until(() -> ReflectionTestUtils.getField(watcher, "current") != null);
+    }
+
+    private static boolean isOnWatcherThread() {
+        return Thread.currentThread().getName().startsWith("processhub-primary-check");
+    }
+
+    private static Connection countingChecks(Connection connection, AtomicInteger checks) {
+        ProxyFactory proxy = new ProxyFactory(connection);
+        proxy.setInterfaces(Connection.class);
+        proxy.addAdvice((MethodInterceptor) (call) -> {
+            // All other statements on an open connection are prepared.
+            if (call.getMethod().getName().equals("createStatement")) {
+                checks.incrementAndGet();
+            }
+            return call.proceed();
+        });
+        return (Connection) proxy.getProxy();
+    }
+
+    @Test
+    void theArbitersReadsShowThatASilentConnectionIsDead() throws IOException {
+        try (TestDatabase server = TestDatabase.postgres();
+                DatabaseEndpoint name = new DatabaseEndpoint(server.url())) {
+            createRecord(server.database(), 1);
+            DataSource direct = new DriverManagerDataSource(server.url());
+            DataSource driver = new DriverManagerDataSource(name.url()) {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    return isOnWatcherThread() ? direct.getConnection() : super.getConnection();
+                }
+            };
+            try (Readers readers = new Readers(new JdbcArbiter(direct, this.primary, TABLES, "hub", TIMEOUT, true),
+                    new HubConnectionPool(driver, this.primary, () -> driver,
+                            new HubConnectionPool.Settings(1, Duration.ofHours(1), Duration.ofHours(1))))) {
+                readers.awaitRecord(1);
+                name.vanish();
+                name.switchTo(server.url());
+                Time.advance(Duration.ofSeconds(3));
+                readers.readByArbiter();
+
+                CompletableFuture<Long> read = CompletableFuture.supplyAsync(readers::readByStore,
+                        Thread::startVirtualThread);
+                await().until(() -> readers.readByArbiter() == 1 && read.isDone());
+                assertThat(read).isCompletedWithValue(1L);
             }
         }
     }
@@ -275,9 +365,13 @@ class PrimaryServerTest {
     }
 
     private Readers readers(DataSource database, Duration timeout) {
+        return readers(database, timeout, 2);
+    }
+
+    private Readers readers(DataSource database, Duration timeout, int poolSize) {
         return new Readers(new JdbcArbiter(database, this.primary, TABLES, "hub", timeout, true),
                 new HubConnectionPool(database, this.primary, () -> database,
-                        new HubConnectionPool.Settings(2, timeout, Duration.ofHours(1))));
+                        new HubConnectionPool.Settings(poolSize, timeout, Duration.ofHours(1))));
     }
 
     private record Readers(JdbcArbiter arbiter, HubConnectionPool pool) implements AutoCloseable {

@@ -262,7 +262,12 @@ public final class ArbiterConnection {
                     .open(used.connection(), this.timeout.multipliedBy(4).dividedBy(5), SqlSession.Commit::send);
                 session.waitForLocks();
                 session.onResponse(this::beginStep);
+                long sentAt = Time.nanos();
                 ArbiterRecord result = this.request.run(session);
+                // Without a row, the query has not checked the server.
+                if (this.detectsDeath && result != null) {
+                    used.markPrimary(sentAt);
+                }
                 reusable = true;
                 return result;
             }

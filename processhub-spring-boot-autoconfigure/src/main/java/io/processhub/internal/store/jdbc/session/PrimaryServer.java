@@ -38,6 +38,9 @@ public final class PrimaryServer {
      */
     private static final int OVERTAKING_RESPONSES = 3;
 
+    /** This covers the polls. A proxy or a firewall ends only longer idle times. */
+    private static final Duration BRIEF_IDLE_TIME = Duration.ofSeconds(2);
+
     private static final Map<DataSource, PrimaryServer> instances = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final PrimaryWatcher watcher = new PrimaryWatcher(this);
@@ -195,9 +198,24 @@ public final class PrimaryServer {
          */
         boolean needsCheck() {
             long interval = PrimaryWatcher.CHECK_INTERVAL.toNanos();
-            return Time.nanos() - this.usedAt >= Math.max(interval, 10 * latency().toNanos())
+            return Time.nanos() - this.usedAt >= Math.max(interval, 10 * latency().toNanos()) && !hasWitness()
                     || Time.nanos() - this.checkedAt >= interval && this.dialect.hasFailover()
                             && !PrimaryServer.this.watcher.covers(this.server);
+        }
+
+        /**
+         * Return whether another connection has stayed open throughout this one's brief
+         * idle time, and still responds. A restart or a failover would have ended both.
+         */
+        private boolean hasWitness() {
+            Tracked witness = PrimaryServer.this.watcher.witnessOf(this.server);
+            return witness != null && witness.openedAt - this.usedAt < 0
+                    && Time.since(this.usedAt).compareTo(BRIEF_IDLE_TIME) < 0;
+        }
+
+        /** Record that a read on this connection has included the check. */
+        void markPrimary(long sentAt) {
+            PrimaryServer.this.watcher.witnessed(this, sentAt);
         }
 
         /**

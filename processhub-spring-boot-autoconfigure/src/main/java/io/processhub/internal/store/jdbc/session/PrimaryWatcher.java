@@ -19,7 +19,11 @@ import org.springframework.jdbc.support.JdbcUtils;
  * Checks on a connection of its own that a server is still the primary, so that busy
  * connections need not. It regularly opens a new connection, because a primary that was
  * cut off from its standby does not know that it has been replaced. It runs only while
- * the hub uses the database. Thread-safe; no method waits for a query.
+ * the hub uses the database.
+ * <p>
+ * The arbiter's reads make the same check. While they succeed promptly, their connection
+ * is a <em>witness</em>, and this class sends no query. Thread-safe; no method waits for
+ * a query.
  */
 final class PrimaryWatcher {
 
@@ -32,6 +36,9 @@ final class PrimaryWatcher {
 
     /** The default of HikariCP, beyond which the application's own pool fails too. */
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
+
+    /** On a slower database, only the watcher's own query measures the latency. */
+    private static final Duration PROMPT = Duration.ofMillis(100);
 
     private final PrimaryServer primary;
 
@@ -52,7 +59,14 @@ final class PrimaryWatcher {
     /** Whether the current connection has been late, and has not responded since. */
     private boolean suspect;
 
+    private @Nullable Tracked witness;
+
+    /** When the last prompt check of the witness was sent. */
+    private long witnessedAt;
+
     private volatile long responses;
+
+    private long countedAt = this.loginAt;
 
     private volatile Duration latency = Duration.ZERO;
 
@@ -94,7 +108,37 @@ final class PrimaryWatcher {
         return this.current != null && this.current.server().equals(server) && (!this.suspect || this.login != null);
     }
 
-    /** Return how often the server has responded. */
+    /** Record that another connection has just found its server to be the primary. */
+    synchronized void witnessed(Tracked other, long sentAt) {
+        Duration duration = Time.since(sentAt);
+        if (duration.compareTo(PROMPT) < 0 && covers(other.server())) {
+            this.witness = other;
+            this.witnessedAt = sentAt;
+            this.latency = duration;
+            // More frequent responses would presume other connections dead sooner.
+            if (Time.since(this.countedAt).plus(PROMPT).compareTo(CHECK_INTERVAL) >= 0) {
+                countResponse();
+            }
+        }
+    }
+
+    /** Return the witness of a server, unless its next check is overdue. */
+    synchronized @Nullable Tracked witnessOf(String server) {
+        return (this.witness != null && this.witness.server().equals(server)
+                && Time.since(this.witnessedAt).compareTo(CHECK_INTERVAL) < 0) ? this.witness : null;
+    }
+
+    private synchronized Duration untilNextCheck(Tracked tracked) {
+        return (tracked.equals(this.current) && witnessOf(tracked.server()) != null)
+                ? CHECK_INTERVAL.minus(Time.since(this.witnessedAt)) : Duration.ZERO;
+    }
+
+    private synchronized void countResponse() {
+        this.countedAt = Time.nanos();
+        this.responses++;
+    }
+
+    /** Return how often the server has responded, at most about twice a second. */
     long responses() {
         return this.responses;
     }
@@ -113,7 +157,9 @@ final class PrimaryWatcher {
             connection.setNetworkTimeout(Runnable::run, (int) PROBE_INTERVAL.toMillis());
             JdbcUtils.closeConnection(takeOver(tracked));
             while (responded(tracked, begin)) {
-                Thread.sleep(CHECK_INTERVAL);
+                for (Duration wait = CHECK_INTERVAL; wait.isPositive(); wait = untilNextCheck(tracked)) {
+                    Thread.sleep(wait);
+                }
                 begin = Time.nanos();
                 if (expectResponse(tracked)) {
                     tracked.check();
@@ -166,7 +212,7 @@ final class PrimaryWatcher {
         this.suspect = false;
         this.lateAt = null;
         this.latency = Time.since(sentAt);
-        this.responses++;
+        countResponse();
         return Time.since(this.usedAt).compareTo(PROBE_INTERVAL) < 0;
     }
 
