@@ -69,6 +69,8 @@ final class TableHeartbeat implements AutoCloseable {
 
     private boolean written;
 
+    private @Nullable Entry lastWritten;
+
     private boolean joined;
 
     private volatile boolean foundStale;
@@ -113,8 +115,7 @@ final class TableHeartbeat implements AutoCloseable {
         this.joined |= !node.isEmpty();
         long begin = Time.nanos();
         this.waitingSince = Objects.requireNonNullElse(this.waitingSince, begin);
-        this.table.write(new Entry(this.id, address, node, callOnly, certificates));
-        read();
+        update(writeAndRead(new Entry(this.id, address, node, callOnly, certificates)));
         this.waitingSince = null;
         this.latency = Duration.ofNanos(Time.nanos() - begin);
         List<String> stale = peers().stream()
@@ -129,11 +130,28 @@ final class TableHeartbeat implements AutoCloseable {
         }
     }
 
+    /**
+     * Commit a change before reading, so that two members cannot both miss the other's.
+     */
+    private List<Row> writeAndRead(Entry entry) {
+        List<Row> rows = entry.equals(this.lastWritten) ? this.table.refresh(entry) : List.of();
+        if (rows.stream().anyMatch((row) -> row.entry().id().equals(this.id))) {
+            return rows;
+        }
+        this.table.write(entry);
+        this.lastWritten = entry;
+        return this.table.read();
+    }
+
     synchronized void read() {
+        update(this.table.read());
+    }
+
+    private void update(List<Row> rows) {
         // A restore must not hide the members that this one is about to join.
         Map<String, Peer> found = new HashMap<>(this.peers);
         found.values().removeIf((peer) -> this.joined || isOverdue(peer));
-        for (Row row : this.table.read()) {
+        for (Row row : rows) {
             Peer before = this.peers.get(row.entry().id());
             found.put(row.entry().id(),
                     (before == null || before.row().seenAt() != row.seenAt())

@@ -14,6 +14,15 @@ public interface MemberTable {
 
     List<Row> read();
 
+    /**
+     * Renew the timestamp of a member's row if it exists, and read all rows. Unlike
+     * {@link #write} and {@link #read}, this may commit only after it has read.
+     * @return the rows, or none if the table cannot combine the two
+     */
+    default List<Row> refresh(Entry entry) {
+        return List.of();
+    }
+
     void delete(List<String> ids);
 
     /**

@@ -1,8 +1,10 @@
 package io.processhub.internal.hazelcast;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 import io.processhub.internal.runtime.MemberTable;
 import io.processhub.internal.time.Time;
@@ -59,6 +61,49 @@ class TableHeartbeatTest {
         Time.advance(Duration.ofSeconds(seconds));
         heartbeat.read();
         return heartbeat.peers().iterator().next().alive();
+    }
+
+    @Test
+    void onlyAnUnchangedRowThatStillExistsIsRefreshedInOneStep() {
+        List<String> steps = new ArrayList<>();
+        List<MemberTable.Row> rows = new ArrayList<>();
+        MemberTable table = new MemberTable() {
+
+            @Override
+            public void write(Entry entry) {
+                steps.add("write");
+                rows.add(new Row(entry, 0, Duration.ZERO));
+            }
+
+            @Override
+            public List<Row> read() {
+                steps.add("read");
+                return rows;
+            }
+
+            @Override
+            public List<Row> refresh(Entry entry) {
+                steps.add("refresh");
+                return rows;
+            }
+
+            @Override
+            public void delete(List<String> ids) {
+            }
+
+        };
+        try (TableHeartbeat heartbeat = new TableHeartbeat(table, Duration.ofSeconds(1))) {
+            Function<String, List<String>> beat = (address) -> {
+                steps.clear();
+                heartbeat.beat(address, "", false, "");
+                return steps;
+            };
+            assertThat(beat.apply("")).containsExactly("write", "read");
+            assertThat(beat.apply("")).containsExactly("refresh");
+            assertThat(beat.apply("127.0.0.1:5702")).containsExactly("write", "read");
+            rows.clear();
+            assertThat(beat.apply("127.0.0.1:5702")).containsExactly("refresh", "write", "read");
+        }
     }
 
     @Test

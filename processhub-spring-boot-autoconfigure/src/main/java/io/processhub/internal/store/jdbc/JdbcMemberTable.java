@@ -1,11 +1,14 @@
 package io.processhub.internal.store.jdbc;
 
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
 import io.processhub.internal.runtime.MemberTable;
 import io.processhub.internal.store.jdbc.dialect.Dialects;
 import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.dialect.SqlSession;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
 
 /**
@@ -16,29 +19,47 @@ public record JdbcMemberTable(SqlExecutor executor, String table, String cluster
 
     @Override
     public void write(Entry entry) {
-        Object[] values = { entry.address(), entry.node(), entry.callOnly(), entry.certificates(), this.cluster,
-                entry.id() };
         this.executor.execute((session) -> {
             session.skipFlush();
-            String now = session.dialect().millis();
-            return session.update(new Sql("update " + this.table + " set seen_at = " + now
-                    + ", address = ?, node_id = ?, call_only = ?, certificates = ? where cluster_name = ? and member_id = ?",
-                    values)) > 0
-                    || session.update(new Sql("insert into " + this.table
-                            + " (seen_at, address, node_id, call_only, certificates, cluster_name, member_id) values ("
-                            + now + ", ?, ?, ?, ?, ?, ?)", values)) > 0;
+            return session.update(update(session, entry)) > 0 || session.update(new Sql("insert into " + this.table
+                    + " (seen_at, address, node_id, call_only, certificates, cluster_name, member_id) values ("
+                    + session.dialect().millis() + ", ?, ?, ?, ?, ?, ?)", values(entry))) > 0;
         });
     }
 
     @Override
     public List<Row> read() {
-        return this.executor.execute((session) -> session.query(
-                new Sql("select member_id, address, node_id, call_only, certificates, seen_at, "
-                        + session.dialect().millis() + " from " + this.table + " where cluster_name = ?", this.cluster),
-                (row) -> new Row(
-                        new Entry(row.getString(1), row.getString(2), row.getString(3), row.getBoolean(4),
-                                row.getString(5)),
-                        row.getLong(6), Duration.ofMillis(row.getLong(7) - row.getLong(6)))));
+        return this.executor.execute((session) -> session.query(select(session), JdbcMemberTable::read));
+    }
+
+    @Override
+    public List<Row> refresh(Entry entry) {
+        return this.executor.execute((session) -> {
+            session.skipFlush();
+            return session.updateAndQuery(update(session, entry), select(session), JdbcMemberTable::read);
+        });
+    }
+
+    private Object[] values(Entry entry) {
+        return new Object[] { entry.address(), entry.node(), entry.callOnly(), entry.certificates(), this.cluster,
+                entry.id() };
+    }
+
+    private Sql update(SqlSession session, Entry entry) {
+        return new Sql("update " + this.table + " set seen_at = " + session.dialect().millis()
+                + ", address = ?, node_id = ?, call_only = ?, certificates = ? where cluster_name = ? and member_id = ?",
+                values(entry));
+    }
+
+    private Sql select(SqlSession session) {
+        return new Sql("select member_id, address, node_id, call_only, certificates, seen_at, "
+                + session.dialect().millis() + " from " + this.table + " where cluster_name = ?", this.cluster);
+    }
+
+    private static Row read(ResultSet row) throws SQLException {
+        return new Row(
+                new Entry(row.getString(1), row.getString(2), row.getString(3), row.getBoolean(4), row.getString(5)),
+                row.getLong(6), Duration.ofMillis(row.getLong(7) - row.getLong(6)));
     }
 
     @Override

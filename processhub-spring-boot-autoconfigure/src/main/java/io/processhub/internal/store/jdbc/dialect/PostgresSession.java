@@ -72,6 +72,11 @@ final class PostgresSession extends SqlSession {
     }
 
     @Override
+    public <T> List<T> updateAndQuery(Sql update, Sql query, RowReader<T> reader) throws SQLException {
+        return update(new Sql("").add(update).add("; ").add(query), reader);
+    }
+
+    @Override
     int send(String text, Sql sql, @Nullable RowReader<?> reader) throws SQLException {
         if (isShared()) {
             return super.send(sharedTexts.get(new SharedText(text, timeout(), isEnding(), shortensIdleTime())), sql,

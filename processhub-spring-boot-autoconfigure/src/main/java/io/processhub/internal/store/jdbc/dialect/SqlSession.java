@@ -196,6 +196,15 @@ public class SqlSession {
         return rows;
     }
 
+    /**
+     * Execute a statement that changes rows, and then a query. If the database can, they
+     * share one round trip and one commit.
+     */
+    public <T> List<T> updateAndQuery(Sql update, Sql query, RowReader<T> reader) throws SQLException {
+        update(update);
+        return query(query, reader);
+    }
+
     private int execute(Sql sql, @Nullable RowReader<?> reader) throws SQLException {
         int count = send((this.qualifier != null) ? this.qualifier.apply(sql.text()) : sql.text(), sql, reader);
         responded();
