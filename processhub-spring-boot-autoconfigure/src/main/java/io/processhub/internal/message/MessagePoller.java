@@ -96,6 +96,9 @@ public final class MessagePoller implements DueWork.Source {
 
     private long polls;
 
+    /** A snapshot slows only reads of messages, so without any the check can be rare. */
+    private boolean snapshotCheckWanted;
+
     private volatile MessageStore.Backlog backlog = MessageStore.Backlog.NONE;
 
     private volatile Duration unpolled = Duration.ZERO;
@@ -131,6 +134,7 @@ public final class MessagePoller implements DueWork.Source {
     public void poll() {
         TransactionalStore database = this.commits.requireDatabase();
         boolean check = this.polls++ % POLLS_PER_CHECK == 0 || !this.unpolled.isZero();
+        this.snapshotCheckWanted |= check;
         findReceivers(database.messages(), this.inboxes.now());
         if (check) {
             MessageStore.Backlog measured = database.messages().backlog(this.inboxes.now());
@@ -148,13 +152,16 @@ public final class MessagePoller implements DueWork.Source {
     /** The result of a check of the snapshots could expire during a long poll. */
     private List<Due> findDue(MessageStore store, long now, Due after) {
         checkSnapshots(store);
-        return store.findDue(now, after, PAGE.get());
+        List<Due> due = store.findDue(now, after, PAGE.get());
+        this.snapshotCheckWanted |= !due.isEmpty();
+        return due;
     }
 
     /** A server may deny access to its statistics, which must not stop the delivery. */
     private void checkSnapshots(MessageStore store) {
         try {
-            if (Time.hasPassed(this.nextSnapshotCheck)) {
+            if ((this.snapshotCheckWanted || store.longSnapshot() != null) && Time.hasPassed(this.nextSnapshotCheck)) {
+                this.snapshotCheckWanted = false;
                 long begin = Time.nanos();
                 store.checkSnapshots();
                 // A slow check must not take most of the poll's time.
@@ -174,6 +181,7 @@ public final class MessagePoller implements DueWork.Source {
         this.limits.startDispatchers();
         resume(store, now);
         int finished = this.queue.takeFinishedCount();
+        this.snapshotCheckWanted |= finished > 0;
         if (!isUnchanged(store, now, finished) && !this.head.equals(Due.START)) {
             advanceSweep(store, now, finished);
         }
