@@ -107,6 +107,15 @@ class TransactionCostClusterTest {
     }
 
     @Test
+    void idleTimeoutInTheUrlSavesARoundTrip() throws Refused {
+        admin.execute("create database options");
+        try (AccountCluster cluster = new AccountCluster(server.url().replace("/postgres", "/options") + OBSERVED
+                + "&options=-c%20idle_in_transaction_session_timeout=30s")) {
+            assertThat(roundTrips(cluster.create("durable"))).isEqualTo(3);
+        }
+    }
+
+    @Test
     void idleTimeoutThatIsTooLongOrOnlySetForASessionSavesNothing() throws Refused {
         admin.execute("create database other");
         String url = server.url().replace("/postgres", "/other") + OBSERVED;
@@ -116,7 +125,7 @@ class TransactionCostClusterTest {
         }
         try (AccountCluster cluster = new AccountCluster(url,
                 "spring.datasource.hikari.connection-init-sql=set idle_in_transaction_session_timeout = 9000")) {
-            assertThat(roundTrips(cluster.create("durable"))).isGreaterThan(3);
+            assertThat(roundTrips(cluster.create("durable"))).isEqualTo(5);
         }
     }
 
