@@ -92,6 +92,11 @@ public abstract class DatabaseServer implements AutoCloseable {
         jdbc().execute("select 1");
     }
 
+    /** Return what the server has logged. */
+    public final String output() {
+        return ThrowingSupplier.of(() -> Files.readString(log(), StandardCharsets.ISO_8859_1)).get();
+    }
+
     private Path log() {
         return this.directory.resolve("log");
     }
@@ -130,8 +135,7 @@ public abstract class DatabaseServer implements AutoCloseable {
                 && this.process.children().noneMatch((server) -> server.info().command().isPresent());
         stop();
         if (crashed) {
-            throw new AssertionError("The database server ended unexpectedly:\n"
-                    + ThrowingSupplier.of(() -> Files.readString(log(), StandardCharsets.ISO_8859_1)).get());
+            throw new AssertionError("The database server ended unexpectedly:\n" + output());
         }
         FileSystemUtils.deleteRecursively(this.directory.toFile());
     }

@@ -37,8 +37,8 @@ public final class SideBySide {
             Map.entry("only", String.join(",", ROWS).replace(",messages", "")),
             Map.entry("warm-up-millis", WarmUp.DEFAULT_LIMIT), Map.entry("millis", "2000"),
             Map.entry("callees", "threadless,pekko,ignite"), Map.entry("before", ""), Map.entry("library", ""),
-            Map.entry("idle-timeout", "30s"), Map.entry("heap", "512m"), Map.entry("gc", "Serial"),
-            Map.entry("aot", "false"));
+            Map.entry("idle-timeout", "30s"), Map.entry("pipelined", "false"), Map.entry("heap", "512m"),
+            Map.entry("gc", "Serial"), Map.entry("aot", "false"));
 
     private static final List<String> KILLED = List.of("threadless", "ignite");
 

@@ -40,7 +40,8 @@ record SqlBenchmark(BenchCluster cluster, Postgres database, Options options, Re
     static void measure(Settings settings, Options options, Report report) throws IOException {
         try (Postgres database = new Postgres("-c idle_in_transaction_session_timeout=" + options.text("idle-timeout"));
                 BenchCluster cluster = new BenchCluster(settings, Subject.named("state" + options.text("library")))) {
-            cluster.add(2, "--benchmark.database=" + database.url() + DatabaseLink.PARAMETER);
+            cluster.add(2, "--benchmark.database=" + database.url() + DatabaseLink.PARAMETER,
+                    "--benchmark.pipelined=" + options.text("pipelined"));
             cluster.first().ask("prepare");
             SqlBenchmark benchmark = new SqlBenchmark(cluster, database, options, report);
             benchmark.deposits(WORKLOADS.subList(0, WORKLOADS.size() - 1));

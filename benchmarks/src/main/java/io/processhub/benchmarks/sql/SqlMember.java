@@ -1,5 +1,6 @@
 package io.processhub.benchmarks.sql;
 
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -134,6 +135,17 @@ public class SqlMember {
     }
 
     @HubProcess(value = "purse", idleTimeout = "2h", pipelined = true)
+    @ConditionalOnBooleanProperty(name = "benchmark.pipelined", matchIfMissing = true)
+    static class PipelinedPurse extends PurseEntity {
+
+        PipelinedPurse(State<Funds> funds, JdbcTemplate jdbc, ProcessHubOperations hub) {
+            super(funds, jdbc, hub);
+        }
+
+    }
+
+    @HubProcess(value = "purse", idleTimeout = "2h")
+    @ConditionalOnBooleanProperty(name = "benchmark.pipelined", havingValue = false)
     static class PurseEntity implements Purse {
 
         private final State<Funds> funds;
