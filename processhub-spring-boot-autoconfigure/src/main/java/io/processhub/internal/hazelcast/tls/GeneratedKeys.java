@@ -87,9 +87,8 @@ public final class GeneratedKeys implements Supplier<TlsContext> {
             X509Certificate certificate = SelfSignedCertificate.of(pair);
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
-            // The store has no password and never leaves the memory. The default of
-            // 10,000
-            // iterations would only delay the startup.
+            // The store has no password and never leaves the memory. More iterations
+            // would only delay the startup.
             store.setEntry("member",
                     new KeyStore.PrivateKeyEntry(pair.getPrivate(), new X509Certificate[] { certificate }),
                     new KeyStore.PasswordProtection(new char[0], "PBEWithHmacSHA256AndAES_256",
