@@ -107,8 +107,7 @@ class KubernetesRolloutTest {
         Map<String, Double> worst = availability.worstShareByType();
         System.out.println("Share of the time in which the worst child of each type worked: " + worst);
         assertThat(worst).containsKeys("leader", "throwing", "throwing-pair", "unaffected")
-            .allSatisfy(
-                    (type, share) -> assertThat(share).as(type).isGreaterThan(type.startsWith("hanging") ? 0.8 : 0.9));
+            .allSatisfy((type, share) -> assertThat(share).as(type).isGreaterThan(0.9));
         assertThat(broken.wasEverReady).isFalse();
         assertThat(undo(broken)).contains(survivor);
     }

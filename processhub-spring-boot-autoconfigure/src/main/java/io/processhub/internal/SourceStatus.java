@@ -1,5 +1,6 @@
 package io.processhub.internal;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,14 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param returned how many children the last successful poll has returned
  * @param missing how many children the source omits that are not paused or stopped yet
  * @param kept how many children are paused because the source omits them
+ * @param keptFor how long they keep their states
  * @param rejected how many rows could not be applied
  * @param rejections the errors of the first few of those rows
  */
-public record SourceStatus(@Nullable String problem, int failedPolls, int returned, int missing, int kept, int rejected,
-        List<String> rejections) {
+public record SourceStatus(@Nullable String problem, int failedPolls, int returned, int missing, int kept,
+        Duration keptFor, int rejected, List<String> rejections) {
 
     /** The status of a source that has not been polled. */
-    public static final SourceStatus NONE = new SourceStatus(null, 0, 0, 0, 0, 0, List.of());
+    public static final SourceStatus NONE = new SourceStatus(null, 0, 0, 0, 0, Duration.ZERO, 0, List.of());
 
     /** Describe what an operator should know, if anything. */
     public Optional<String> describe() {
@@ -33,8 +35,9 @@ public record SourceStatus(@Nullable String problem, int failedPolls, int return
             parts.add("Rejected rows (" + this.rejected + "): " + String.join("; ", this.rejections));
         }
         if (this.kept > 0) {
-            parts.add("Paused because the source omits them (processhub.sources.keep-removed): " + this.kept
-                    + ((this.kept == 1) ? " child" : " children"));
+            parts.add("The source omits " + this.kept + ((this.kept == 1) ? " child" : " children")
+                    + ", which the hub has paused and keeps for " + this.keptFor.toSeconds()
+                    + " s (processhub.sources.keep-removed)");
         }
         return Optional.of(String.join(". ", parts)).filter((text) -> !text.isEmpty());
     }

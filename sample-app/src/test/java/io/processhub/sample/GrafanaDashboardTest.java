@@ -9,11 +9,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.processhub.ChildSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.test.context.TestPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +31,7 @@ import static org.awaitility.Awaitility.await;
 @TestPropertySource(properties = { "management.endpoints.web.exposure.include=prometheus",
         "processhub.partition-tolerance.strategy=majority-quorum", "sample.summary-cron=@yearly" })
 @Tag("extended")
+@Import(GrafanaDashboardTest.WithSource.class)
 class GrafanaDashboardTest extends OneMemberTest {
 
     private static final Pattern METRIC = Pattern.compile("processhub_[a-z_]+");
@@ -66,6 +70,16 @@ class GrafanaDashboardTest extends OneMemberTest {
         });
         assertThat(named(METRIC)).hasSizeGreaterThan(12);
         assertThat(groups()).contains("type", "state");
+    }
+
+    /** The sample has no child source, and would otherwise lack its meters. */
+    static class WithSource {
+
+        @Bean
+        ChildSource source() {
+            return Stream::empty;
+        }
+
     }
 
     private Stream<String> expressions() {

@@ -525,7 +525,7 @@ final class SourceLoop {
     private SourceStatus registered() {
         List<ChildRecord> rows = this.hub.registry().withMetadata(ChildSource.METADATA, this.name);
         int kept = countKept(rows);
-        return new SourceStatus(null, 0, rows.size() - kept, 0, kept, 0, List.of());
+        return new SourceStatus(null, 0, rows.size() - kept, 0, kept, this.settings.keepRemoved(), 0, List.of());
     }
 
     private static int countKept(List<ChildRecord> rows) {
@@ -539,7 +539,7 @@ final class SourceLoop {
             .filter((row) -> !answer.named().contains(row.key()))
             .toList();
         this.report.applied(answer.named().size(), (int) omitted.stream().filter((row) -> !row.isPaused()).count(),
-                countKept(omitted), errors);
+                countKept(omitted), this.settings.keepRemoved(), errors);
     }
 
 }

@@ -1,5 +1,6 @@
 package io.processhub.internal.source;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -113,7 +114,7 @@ final class SourceReport {
     }
 
     /** Report a result that has been applied, except for the given errors. */
-    void applied(int returned, int missing, int kept, List<ChildError> errors) {
+    void applied(int returned, int missing, int kept, Duration keptFor, List<ChildError> errors) {
         List<ChildError> failures = errors.stream()
             .filter((error) -> !(error instanceof ChildError.AlreadyExists))
             .toList();
@@ -128,7 +129,7 @@ final class SourceReport {
                     String.join("; ", updates));
         }
         List<ChildError> rejected = failures.stream().filter((error) -> !SourceLoop.isTransient(error)).toList();
-        publish(new SourceStatus(this.problem, 0, returned, missing, kept, rejected.size(),
+        publish(new SourceStatus(this.problem, 0, returned, missing, kept, keptFor, rejected.size(),
                 rejected.stream()
                     .limit(MAX_REJECTIONS)
                     .map((error) -> Claim.Problem.of(error.message()).error())
@@ -138,7 +139,8 @@ final class SourceReport {
     private void publishProblem(String description, int failures) {
         SourceStatus last = Objects.requireNonNullElseGet(this.published, this.registered);
         publish(new SourceStatus(description.substring(0, Math.min(description.length(), MAX_PROBLEM_LENGTH)),
-                last.failedPolls() + failures, last.returned(), last.missing(), last.kept(), 0, List.of()));
+                last.failedPolls() + failures, last.returned(), last.missing(), last.kept(), last.keptFor(), 0,
+                List.of()));
     }
 
     private void publish(@Nullable SourceStatus status) {

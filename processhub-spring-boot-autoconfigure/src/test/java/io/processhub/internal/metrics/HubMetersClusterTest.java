@@ -126,11 +126,11 @@ class HubMetersClusterTest {
         assertEventsAreLogged(log);
         PrometheusScrape scrape = PrometheusScrape.of(this.members.getFirst());
         assertThat(scrape.text()).doesNotContain("key-");
-        // These members have no schedules; ScheduleEndpointClusterTest covers those
-        // meters.
+        // These members have no schedules or sources. ScheduleEndpointClusterTest and
+        // SourceVisibilityClusterTest cover those meters.
         assertThat(scrape.meters().stream().map(HubMetersClusterTest::documented).collect(Collectors.toSet()))
             .isEqualTo(DOCUMENTED.stream()
-                .filter((name) -> !name.startsWith("processhub_schedule_"))
+                .filter((name) -> !name.startsWith("processhub_schedule_") && !name.startsWith("processhub_source_"))
                 .collect(Collectors.toSet()));
     }
 

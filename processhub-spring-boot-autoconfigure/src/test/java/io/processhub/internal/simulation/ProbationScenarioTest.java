@@ -378,7 +378,7 @@ class ProbationScenarioTest {
         assertThat(successor.objection()).contains("has not returned");
 
         poller.signal(new CoordinatorInput.SourceChanged("sites",
-                new SourceStatus(null, failedPolls, 30 - missing, missing, 0, 0, List.of())));
+                new SourceStatus(null, failedPolls, 30 - missing, missing, 0, Duration.ZERO, 0, List.of())));
         successor.signal(new CoordinatorInput.SourceTried("sites", Set.copyOf(keys.subList(0, Math.max(0, returned))),
                 (returned < 0) ? "No such column" : null, 0.5));
         run(3);

@@ -85,12 +85,13 @@ class ChildSourcesClusterTest {
             awaitChildren(cluster, 12);
             TABLE.clear();
             cluster.hub().refreshAsync().join();
-            assertThat(healthDetails(cluster).toString()).contains("auctions=12 children are not stopped yet");
+            await().untilAsserted(() -> assertThat(healthDetails(cluster).toString())
+                .contains("auctions=12 children are not stopped yet"));
 
             insert(12);
             assertThat(children(cluster.hub())).hasSize(12);
             cluster.hub().refreshAsync().join();
-            assertThat(healthDetails(cluster)).doesNotContainKey("sources");
+            await().untilAsserted(() -> assertThat(healthDetails(cluster)).doesNotContainKey("sources"));
         }
     }
 

@@ -140,7 +140,7 @@ class KeptChildrenClusterTest {
             awaitRunning(30, 1);
             ROWS.remove("row-0");
             poll(cluster);
-            assertThat(ChildSourcesClusterTest.healthDetails(cluster)).doesNotContainKey("sources");
+            awaitSourceDetail(cluster, "omits 1 child,");
 
             ROWS.clear();
             poll(cluster);
@@ -148,12 +148,12 @@ class KeptChildrenClusterTest {
             assertThat(cluster.hub().children()).filteredOn(ChildRecord::isPaused).hasSize(1);
             confirmRemoval(cluster);
             poll(cluster);
-            assertThat(ChildSourcesClusterTest.healthDetails(cluster).get("sources")).asString()
-                .contains("30 children", "3600 s");
+            awaitSourceDetail(cluster, "30 children", "3600 s");
 
             insert(30);
             poll(cluster);
-            assertThat(ChildSourcesClusterTest.healthDetails(cluster)).doesNotContainKey("sources");
+            await().untilAsserted(
+                    () -> assertThat(ChildSourcesClusterTest.healthDetails(cluster)).doesNotContainKey("sources"));
         }
     }
 
@@ -235,6 +235,11 @@ class KeptChildrenClusterTest {
 
     private static void insert(int rows) {
         IntStream.range(0, rows).forEach((i) -> ROWS.put("row-" + i, "tenants"));
+    }
+
+    private static void awaitSourceDetail(ClusterTestKit cluster, String... texts) {
+        await().untilAsserted(() -> assertThat(ChildSourcesClusterTest.healthDetails(cluster).get("sources")).asString()
+            .contains(texts));
     }
 
     private static void poll(ClusterTestKit cluster) {

@@ -71,7 +71,7 @@ class SourceVisibilityClusterTest {
     void childrenOfAnEmptyTableAreKept() {
         table = Stream::empty;
 
-        awaitOnAllMembers("keep-removed): 4 children");
+        awaitOnAllMembers("omits 4 children");
         assertThat(meter("processhub.source.kept")).isEqualTo(SITES);
         assertThat(meter("processhub.source.returned")).isZero();
         await().until(() -> meter("processhub.registry.paused") == SITES);
