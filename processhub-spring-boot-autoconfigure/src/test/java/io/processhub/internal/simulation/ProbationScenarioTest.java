@@ -94,6 +94,7 @@ class ProbationScenarioTest {
         assertThat(successor.isProven()).isEqualTo(!fails);
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({ "true, 60, true", "true, 60, false", "false, 300, true", "false, 300, false" })
     void childrenThatReconnectRegularlyDecideWhetherASuccessorIsReady(boolean heartbeats, int seconds, boolean broken) {
@@ -117,6 +118,7 @@ class ProbationScenarioTest {
         assertThat(successor.isProven()).isTrue();
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({ "true, 60", "false, 300" })
     void newMemberReceivesTheRolesOfChildrenThatReconnectRegularly(boolean heartbeats, int seconds) {
@@ -128,6 +130,7 @@ class ProbationScenarioTest {
         assertThat(next.active()).hasSizeGreaterThanOrEqualTo(10);
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({ "2, 1", "2, 2", "'', 1", "'', 2" })
     void haltedMemberKeepsNoChildWhileChildrenAreAddedAndAMemberIsLost(String version, int replicas) {
@@ -144,6 +147,7 @@ class ProbationScenarioTest {
         assertThat(downSeconds(300, 42, broken)).isLessThan(30);
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({ "THROWS, 1, 1", "THROWS, 1, 2", "THROWS_AFTER_THREE_SECONDS, 1, 1",
             "THROWS_AFTER_THREE_SECONDS, 30, 1", "HANGS, 1, 1", "HANGS, 30, 2" })
@@ -160,6 +164,7 @@ class ProbationScenarioTest {
             .allMatch((claim) -> claim.condition() == Claim.Condition.HEALTHY);
     }
 
+    @Tag("long")
     @Test
     void memberThatFailsForOneTrialChildNeverPassesWithOthers() {
         startRelease(3, 30, 1);
@@ -204,6 +209,7 @@ class ProbationScenarioTest {
         downSeconds(60, 30, joinBroken("2", Behavior.THROWS));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({ "1, 1", "3, 2", "3, 300" })
     void fixBecomesReadyAlthoughTheOldChildrenDoNotStop(int members, int children) {
@@ -217,6 +223,7 @@ class ProbationScenarioTest {
         assertThat(fix.objection()).isNull();
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = { 1, 30 })
     void fixBecomesReadyAlthoughTheOldChildrenCannotHandOver(int children) {
@@ -244,6 +251,7 @@ class ProbationScenarioTest {
         assertThat(broken.objection()).contains("failed in its trial");
     }
 
+    @Tag("long")
     @Test
     void brokenMemberStrandsOnlyTheChildrenOfOneTrial() {
         this.simulation.setup().useHeartbeats();
@@ -255,6 +263,7 @@ class ProbationScenarioTest {
         assertThat(broken.running()).hasSize(3);
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({ "3, false", "29, false", "30, false", "29, true" })
     void idleChildrenNeitherDelayAHealthyReleaseNorAdmitABrokenOne(int idle, boolean broken) {
@@ -433,6 +442,7 @@ class ProbationScenarioTest {
         assertThat(successor.objection()).isNull();
     }
 
+    @Tag("long")
     @Test
     void healthyReleaseWithASlowFirstHeartbeatBecomesReady() {
         this.simulation.setup().useHeartbeats();
@@ -446,6 +456,7 @@ class ProbationScenarioTest {
         assertThat(successor.objection()).isNull();
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = { 1, 12 })
     void releaseThatHangsWithinItsHeartbeatTimeoutDoesNoGrowingHarm(int children) {
