@@ -194,9 +194,14 @@ public final class ClusterTestKit implements AutoCloseable {
         TestMember member = member(context, network);
         this.members.add(member);
         awaitMembers(this.members);
-        await("all members accept children").until(
-                () -> this.members.stream().allMatch((other) -> other.hub().members().stream().allMatch(Member::isUp)));
+        await("all members accept children").until(() -> this.members.stream()
+            .allMatch((other) -> other.hub().members().stream().allMatch(this::isUpOrHalted)));
         return member;
+    }
+
+    private boolean isUpOrHalted(Member seen) {
+        return seen.isUp() || seen.isUnproven() && this.members.stream()
+            .anyMatch((member) -> member.hub().localMember().id().equals(seen.id()) && member.isHalted());
     }
 
     private static TestMember member(ConfigurableApplicationContext context, CuttableNetwork network) {

@@ -120,4 +120,8 @@ public final class TestMember {
         return this.id.value();
     }
 
+    boolean isHalted() {
+        return this.local.isHalted();
+    }
+
 }

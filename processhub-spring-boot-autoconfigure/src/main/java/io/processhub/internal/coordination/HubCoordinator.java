@@ -197,6 +197,11 @@ public final class HubCoordinator {
         return this.parts.probation.objection();
     }
 
+    /** See {@link Probation#isHalted()}. May be called from any thread. */
+    public boolean isHalted() {
+        return this.parts.probation.isHalted();
+    }
+
     /** See {@link Probation#doubtedSources()}. May be called from any thread. */
     public Set<String> doubtedSources() {
         return this.parts.probation.doubtedSources();

@@ -42,8 +42,8 @@ record Lender(LocalMember member, LocalChildren children, RegistryView view, Mov
                     && isLendable(row, borrower)) {
                 LocalChild child = this.children.get(row.key());
                 if (child != null && !request.wanted().contains(row.key())) {
-                    // A failed export ends one loan. The next may succeed.
-                    child.clearExportFailure();
+                    // A rejected move ends one loan. The next may succeed.
+                    child.clearLoanRejection();
                 }
                 WorkStatus status = (child != null) ? child.status(this.member.now()) : WorkStatus.STARTING;
                 if (request.watched().contains(row.key())) {

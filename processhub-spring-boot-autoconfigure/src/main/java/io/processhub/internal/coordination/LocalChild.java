@@ -81,8 +81,8 @@ final class LocalChild {
      */
     private boolean freezeRejected;
 
-    /** Whether the running child has failed to export its state for a move. */
-    private boolean exportFailed;
+    /** Whether the running child has rejected the move for a loan. */
+    private boolean loanRejected;
 
     /** Whether the child has migrated here and its bean has not been created yet. */
     private boolean arriving;
@@ -309,15 +309,16 @@ final class LocalChild {
 
     /** Return how well the active replica works, and whether it can move. */
     WorkStatus status(Instant now) {
-        if (isStuck() || this.exportFailed) {
+        if (isStuck() || this.loanRejected) {
             return WorkStatus.IMMOVABLE;
         }
-        return (this.phase == ChildPhase.PARKED || current().condition().isSuspect()) ? WorkStatus.FAILING
-                : this.condition.status(now);
+        WorkStatus status = this.condition.status(now);
+        boolean held = this.phase == ChildPhase.PARKED || current().condition().isSuspect();
+        return (held && !status.isDown()) ? WorkStatus.FAILING : status;
     }
 
-    void clearExportFailure() {
-        this.exportFailed = false;
+    void clearLoanRejection() {
+        this.loanRejected = false;
     }
 
     void stopping() {
@@ -338,16 +339,15 @@ final class LocalChild {
     /**
      * Mark the child as running again after it has rejected a request to hand over its
      * state. Does nothing if the child was asked to stop unconditionally.
-     * @param deferred whether it has only deferred the request
      * @return whether the child was resumed
      */
-    boolean resume(boolean deferred) {
+    boolean resume() {
         boolean continues = this.phase == ChildPhase.STOPPING && this.freezing;
         if (continues) {
             this.phase = ChildPhase.RUNNING;
             this.freezing = false;
             this.freezeRejected = true;
-            this.exportFailed = !deferred;
+            this.loanRejected = true;
         }
         return continues;
     }
@@ -510,7 +510,7 @@ final class LocalChild {
         this.phase = ChildPhase.RUNNING;
         this.args = this.spec.args();
         this.freezeRejected = false;
-        this.exportFailed = false;
+        this.loanRejected = false;
         this.epochsAbove = 0;
         this.renewal = 0;
         this.nextPauseAttempt = null;

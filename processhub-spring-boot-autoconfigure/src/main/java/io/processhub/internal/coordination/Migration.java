@@ -336,7 +336,7 @@ final class Migration {
     /** Resume a child that has deferred its move or cannot hand over its state. */
     void onMoveRejected(CoordinatorInput.MoveRejected refused) {
         LocalChild child = this.children.find(refused.key(), refused.epoch(), refused.incarnation());
-        if (child == null || !child.resume(refused.deferred())) {
+        if (child == null || !child.resume()) {
             return;
         }
         this.member.work().soon(refused.key());

@@ -57,6 +57,8 @@ final class Probation {
 
     private volatile @Nullable String objection;
 
+    private volatile boolean halted;
+
     private volatile Set<String> doubtedSources = Set.of();
 
     Probation(LocalMember member, LocalChildren children, Registry registry, QuorumStatus quorum,
@@ -74,6 +76,11 @@ final class Probation {
     /** Return why this member is not proven, or null if it is. Thread-safe. */
     @Nullable String objection() {
         return this.objection;
+    }
+
+    /** Return whether a child or a source has failed on this member. Thread-safe. */
+    boolean isHalted() {
+        return this.halted;
     }
 
     /** Return the sources that have to be tried, or tried again. Thread-safe. */
@@ -151,6 +158,8 @@ final class Probation {
         Map<String, String> doubted = this.sources.objections();
         this.doubtedSources = doubted.keySet();
         objections.addAll(doubted.values());
+        this.halted = this.types.values().stream().anyMatch(TypeTrials::hasFailed)
+                || doubted.keySet().stream().anyMatch(this.sources::hasTried);
         this.objection = objections.isEmpty() ? null : String.join("; ", objections);
         if (this.objection == null) {
             this.moves.keepBorrowed();

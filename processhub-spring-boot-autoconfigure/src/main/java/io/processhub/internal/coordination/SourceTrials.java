@@ -29,6 +29,10 @@ final class SourceTrials {
         this.results.put(result.source(), result);
     }
 
+    boolean hasTried(String source) {
+        return this.results.containsKey(source);
+    }
+
     /** Return why sources keep this member unready, by name. */
     Map<String, String> objections() {
         Map<String, String> objections = new TreeMap<>();

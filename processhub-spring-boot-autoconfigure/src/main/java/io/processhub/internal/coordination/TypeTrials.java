@@ -4,13 +4,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
@@ -26,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The trials of one child type on an unproven member. A <em>trial</em> borrows a few
  * children. It passes if all that arrive last without a failure, and one of them sends a
  * heartbeat unless the type is idle. A child that fails becomes a <em>suspect</em>: it
- * returns, and has to pass a later trial unless it fails elsewhere too.
+ * returns, and has to pass a later trial unless it is down elsewhere too.
  */
 final class TypeTrials {
 
@@ -52,6 +56,9 @@ final class TypeTrials {
     /** How long no child must be on offer. One that moves can be missed for a moment. */
     private static final Duration SETTLING_TIME = Duration.ofSeconds(2);
 
+    /** The same after a failure, from which a returned child may need to recover. */
+    private static final Duration RECOVERY_TIME = Duration.ofSeconds(20);
+
     private final LocalMember member;
 
     private final LocalChildren children;
@@ -63,6 +70,17 @@ final class TypeTrials {
     private final SequencedSet<ChildKey> suspects = new LinkedHashSet<>();
 
     private final SequencedSet<ChildKey> tried = new LinkedHashSet<>();
+
+    /** The suspects that are down on a proven member. */
+    private Set<ChildKey> down = Set.of();
+
+    /**
+     * Whether the trials may have damaged those suspects, for example by their states. No
+     * other children are borrowed then.
+     */
+    private boolean harmful;
+
+    private Instant failedAt = Instant.EPOCH;
 
     private Instant nextTrial;
 
@@ -92,8 +110,8 @@ final class TypeTrials {
     /** Whether a child of the current trial has not arrived in time. */
     private boolean late;
 
-    /** Whether a child of the latest trial has not worked in time. */
-    private boolean timedOut;
+    /** The children of the latest trial that have not worked in time. */
+    private final Set<ChildKey> timedOut = new HashSet<>();
 
     /** When a trial last passed, or {@code null} if none has. */
     private @Nullable Instant passedAt;
@@ -104,8 +122,8 @@ final class TypeTrials {
     private boolean completed;
 
     /**
-     * Whether a suspect has worked elsewhere, and then failed here again. An outage on
-     * the other members no longer excuses the type then.
+     * Whether a suspect has worked elsewhere and then failed here again, or has become
+     * unreadable there. An outage on the other members no longer excuses the type then.
      */
     private boolean refuted;
 
@@ -166,13 +184,8 @@ final class TypeTrials {
         this.suspects.removeIf(exists.negate());
         this.loans.keySet().removeIf(exists.negate());
         candidates.forEach(this::exclude);
-        if (this.timedOut && this.loans.isEmpty() && candidates.stream()
-            .anyMatch((child) -> child.status() == WorkStatus.IDLE && this.suspects.contains(child.key()))) {
-            // It is no quicker elsewhere, so the deadline was too short.
-            this.timedOut = false;
-            this.slowStarts++;
-            this.failedTrials = 0;
-            this.nextTrial = this.member.now();
+        if (this.loans.isEmpty()) {
+            judge(candidates.stream().filter((child) -> this.suspects.contains(child.key())).toList());
         }
         if (!this.proven) {
             List.copyOf(loans()).forEach(this::checkDeadline);
@@ -194,15 +207,37 @@ final class TypeTrials {
         }
     }
 
-    /** Stop waiting for a child that cannot come, or that fails elsewhere too. */
+    /** Learn from what the suspects do after their return. */
+    private void judge(List<Candidate> returned) {
+        this.down = returned.stream()
+            .filter((child) -> child.status().isDown())
+            .map(Candidate::key)
+            .collect(Collectors.toSet());
+        boolean unreadable = returned.stream().anyMatch((child) -> child.status() == WorkStatus.UNREADABLE);
+        this.refuted |= unreadable;
+        this.harmful = unreadable || this.down.size() >= LOANS;
+        if (returned.stream().anyMatch((child) -> this.timedOut.contains(child.key()) && child.status().isLively())) {
+            this.timedOut.clear();
+        }
+        else if (!this.timedOut.isEmpty() && this.member.hasElapsed(deadline(), this.failedAt)) {
+            // They are no quicker elsewhere, so the deadline was too short.
+            this.timedOut.clear();
+            this.slowStarts++;
+            this.failedTrials = 0;
+            this.nextTrial = this.member.now();
+        }
+    }
+
+    /** Stop waiting for a child that cannot come, or that has begun to fail elsewhere. */
     private void exclude(Candidate child) {
         if (mayStillStop(child)) {
             return;
         }
-        if (!child.status().counts()) {
+        if (child.status() == WorkStatus.IMMOVABLE) {
             this.suspects.remove(child.key());
         }
-        boolean unavailable = !child.status().counts() || child.borrower() != null && !isBorrowed(child);
+        boolean unavailable = !child.status().counts() && !this.suspects.contains(child.key())
+                || child.borrower() != null && !isBorrowed(child);
         if (unavailable && this.loans.remove(child.key()) != null && child.status() == WorkStatus.IMMOVABLE) {
             this.immovable++;
         }
@@ -215,7 +250,6 @@ final class TypeTrials {
     }
 
     private void checkDeadline(ChildKey key) {
-        Duration deadline = DEADLINE.delay(this.slowStarts + 1);
         Loan loan = this.loans.get(key);
         if (loan != null && !loan.arrived() && isHere(key)) {
             this.loans.put(key, new Loan(this.member.now(), true, loan.retry()));
@@ -231,10 +265,21 @@ final class TypeTrials {
             this.late = true;
             this.loans.remove(key);
         }
-        else if (loan != null && loan.arrived() && !hasPassed(key) && this.member.hasElapsed(deadline, loan.since())) {
-            this.timedOut = true;
-            fail(key, "it has not started, or has sent no heartbeat, within " + deadline.toSeconds() + " s");
+        else if (loan != null && loan.arrived() && !hasPassed(key) && isOverdue(key, loan)) {
+            this.timedOut.add(key);
+            fail(key, "it has not started, or has sent no heartbeat, within " + deadline().toSeconds() + " s");
         }
+    }
+
+    private Duration deadline() {
+        return DEADLINE.delay(this.slowStarts + 1);
+    }
+
+    /** The deadline applies once to the creation of a child, and once to its run. */
+    private boolean isOverdue(ChildKey key, Loan loan) {
+        ReplicaCondition condition = Objects.requireNonNull(local(key)).condition();
+        return condition.runTime(this.member.now()).compareTo(deadline()) >= 0
+                || this.member.hasElapsed(deadline().multipliedBy(condition.isUp() ? 2 : 1), loan.since());
     }
 
     private @Nullable LocalChild local(ChildKey key) {
@@ -271,13 +316,15 @@ final class TypeTrials {
         }
         this.suspects.removeAll(loans());
         if (this.failed) {
-            this.failedTrials += this.timedOut ? FAILURES_PER_TIMEOUT : 1;
-            this.nextTrial = this.member.now().plus(DELAY.delay(this.failedTrials));
+            this.failedTrials += this.timedOut.isEmpty() ? 1 : FAILURES_PER_TIMEOUT;
+            this.nextTrial = this.member.now()
+                .plus(DELAY.delay(this.failedTrials))
+                .plus(this.timedOut.isEmpty() ? Duration.ZERO : deadline());
         }
         this.lateArrivals += this.late ? 1 : 0;
         boolean passed = !this.failed && (this.completed || !this.loans.isEmpty());
         this.passedAt = passed ? this.member.now() : this.passedAt;
-        this.proven = passed && this.suspects.isEmpty();
+        this.proven = passed && this.down.containsAll(this.suspects);
         if (!this.proven) {
             this.loans.clear();
         }
@@ -289,17 +336,21 @@ final class TypeTrials {
     /** Borrow some suspects, and fill the trial with the best other children. */
     private void begin(List<Candidate> candidates) {
         boolean impatient = this.member.hasElapsed(ReplicaCondition.STARTING_TIME, this.nextTrial);
+        // In an outage, there is nothing to learn from children that are down.
+        boolean onlyDown = this.harmful
+                && (this.refuted || candidates.stream().anyMatch((child) -> child.status().counts()));
         Map<ChildKey, Candidate> available = new TreeMap<>();
         candidates.stream()
-            .filter((child) -> child.status().counts() && child.borrower() == null
-                    && (impatient || child.status() != WorkStatus.STARTING))
+            .filter((child) -> this.harmful ? onlyDown && this.down.contains(child.key())
+                    : child.status().counts() && child.borrower() == null
+                            && (impatient || child.status() != WorkStatus.STARTING))
             .forEach((child) -> available.put(child.key(), child));
         List<Candidate> retries = this.suspects.stream()
             .flatMap((key) -> Stream.ofNullable(available.get(key)))
             .filter((child) -> impatient || child.status().hasLasted())
             .limit(LOANS - 1)
             .toList();
-        if (retries.isEmpty() && !this.suspects.isEmpty() && !impatient) {
+        if (retries.isEmpty() && !this.harmful && !this.down.containsAll(this.suspects) && !impatient) {
             return;
         }
         Stream<Candidate> others = available.values()
@@ -313,7 +364,7 @@ final class TypeTrials {
             this.loans.put(child.key(), new Loan(this.member.now(), false, retry));
             remember(child.key(), this.tried);
         });
-        this.timedOut = false;
+        this.timedOut.clear();
         this.needsHeartbeat = this.passedAt == null
                 && (!this.member.hasElapsed(ReplicaCondition.IDLE_TIME, this.livelyAt)
                         || available.values().stream().anyMatch((child) -> child.status().isLively()));
@@ -332,6 +383,7 @@ final class TypeTrials {
         if (loan != null) {
             this.refuted |= loan.retry();
             this.failed = true;
+            this.failedAt = this.member.now();
             this.stopped = 0;
             this.proven = false;
             this.lastFailure = "Child '" + key + "' failed in its trial: " + error;
@@ -361,7 +413,7 @@ final class TypeTrials {
 
     /** Accept the work of children that no proven member can run. */
     void workedWithoutLoan() {
-        this.proven |= this.refuted && this.loans.isEmpty() && this.suspects.stream().allMatch(this::hasLasted);
+        this.proven |= hasFailed() && this.loans.isEmpty() && this.suspects.stream().allMatch(this::hasLasted);
     }
 
     /**
@@ -369,17 +421,28 @@ final class TypeTrials {
      * @param answeredAt the time of the last request that all members have answered
      */
     @Nullable String objection(Instant answeredAt) {
-        boolean counts = this.immovable < REMEMBERED && answeredAt.isBefore(this.countedAt.plus(SETTLING_TIME));
-        if (this.proven || !counts && !this.refuted) {
+        boolean counts = this.immovable < REMEMBERED
+                && answeredAt.isBefore(this.countedAt.plus(hasFailed() ? RECOVERY_TIME : SETTLING_TIME));
+        // Only an outage explains a failure here. Paused moves or a cordon do not.
+        if (this.proven || !counts && !this.refuted && this.down.containsAll(this.suspects)) {
             return null;
         }
         return "type '" + this.type + "' has not worked on this member. " + describeNextStep()
                 + ((this.lastFailure != null) ? " " + this.lastFailure : "");
     }
 
+    /** Return whether a child has failed here, and no trial has proved the type since. */
+    boolean hasFailed() {
+        return !this.proven && this.lastFailure != null;
+    }
+
     private String describeNextStep() {
         if (!this.loans.isEmpty()) {
             return "This member is trying " + loans() + ".";
+        }
+        if (this.harmful) {
+            return "The children " + new TreeSet<>(this.down)
+                    + " have failed on the other members since their trial. Check their states.";
         }
         if (this.unreturned.stream().anyMatch(this.children::isStuck)) {
             return "The borrowed children " + this.unreturned + " do not end, and are down until you stop this member.";

@@ -573,6 +573,11 @@ public final class LocalHub implements Hub {
         return this.run.view().probationObjection();
     }
 
+    /** Return whether a child or a source has failed on this member in its probation. */
+    public boolean isHalted() {
+        return this.run.view() instanceof Coordination worker && worker.coordinator().isHalted();
+    }
+
     /** Restart the parked replicas of some children, and return those children. */
     public Set<ChildKey> restartParked(Predicate<ChildSpec> selected) {
         return this.run.requests().restartParked(selected);

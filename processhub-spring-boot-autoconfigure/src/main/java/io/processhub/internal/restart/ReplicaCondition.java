@@ -85,6 +85,9 @@ public final class ReplicaCondition {
     /** Whether the last failure has come before the replica had worked. */
     private boolean failedEarly;
 
+    /** Whether the last instance could not read its state or its arguments. */
+    private boolean unreadable;
+
     /** Whether the backoff has grown several times, and no instance has started since. */
     private boolean backingOff;
 
@@ -162,6 +165,7 @@ public final class ReplicaCondition {
         this.runningSince = now;
         this.workingSince = Objects.requireNonNullElse(this.workingSince, now);
         this.sendsHeartbeats = sendsHeartbeats;
+        this.unreadable = false;
     }
 
     /** Return whether the latest instance has begun to run. */
@@ -211,6 +215,7 @@ public final class ReplicaCondition {
     /** Record that the instance has ended by itself, and decide what happens next. */
     public RestartDecision exited(ExitReason reason, Instant now) {
         Duration run = runTime(now);
+        this.unreadable = reason instanceof ExitReason.Failed failure && failure.unreadable();
         if (isFailure(reason, now)) {
             this.failedEarly = !hasLasted(now) || needsHeartbeat() && this.heartbeatsUntil == null;
             this.workingSince = null;
@@ -275,6 +280,9 @@ public final class ReplicaCondition {
 
     /** Return how well an active replica works. Lenders and borrowers both use this. */
     public WorkStatus status(Instant now) {
+        if (this.unreadable) {
+            return WorkStatus.UNREADABLE;
+        }
         boolean lively = this.workingSince != null && (!this.sendsHeartbeats || hasRecentHeartbeat(now));
         if (lively && hasLasted(now)) {
             return (!this.sendsHeartbeats || Instant.MAX.equals(this.heartbeatsUntil)) ? WorkStatus.WORKING

@@ -27,12 +27,19 @@ public enum WorkStatus {
     /** It is parked, or its last run has failed before it had worked. */
     FAILING,
 
-    /** It cannot leave its member, because it does not stop or cannot hand over. */
+    /** It fails because it cannot read its state or its arguments. */
+    UNREADABLE,
+
+    /** It cannot leave its member, because it does not stop or rejects the move. */
     IMMOVABLE;
 
     /** Return whether the child works or may yet do so, and can move. */
     public boolean counts() {
-        return this != FAILING && this != IMMOVABLE;
+        return !isDown() && this != IMMOVABLE;
+    }
+
+    public boolean isDown() {
+        return this == FAILING || this == UNREADABLE;
     }
 
     /** Return whether the child has run for the trial time without a failure. */

@@ -26,6 +26,7 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TestDatabase;
 import io.processhub.support.WebMember;
+import io.processhub.test.ClusterTestKit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -216,6 +218,34 @@ class RolloutClusterTest {
         await().until(() -> isReady(next));
     }
 
+    @Tag("long")
+    @Test
+    void releaseThatStoresAStateThatTheOldOneCannotReadIsNotExcused() {
+        WebMember old = WebMember.startWith(OldPhases.class, this.cluster, GATED, "spring.application.version=1");
+        await().until(() -> isReady(old));
+        old.hub().start(ChildSpec.of("job", "job", null)).join().orThrow();
+
+        WebMember broken = WebMember.startWith(NewPhases.class, this.cluster, GATED, "spring.application.version=2");
+
+        await().failFast(() -> isReady(broken)).until(() -> reason(broken).contains("Check their states"));
+        await().failFast(() -> isReady(broken)).during(TRIAL.multipliedBy(2)).until(() -> true);
+    }
+
+    @Tag("long")
+    @Test
+    void kitReturnsAMemberOnceItIsProvenOrHalted() {
+        try (ClusterTestKit kit = ClusterTestKit.of(KitApplication.class)
+            .properties(GATED, "management.endpoint.health.probes.enabled=true", "spring.application.version=1",
+                    "test.defect=none", "spring.datasource.url=" + this.database.url(),
+                    "processhub.durability.initialize-schema=always")
+            .start(1)) {
+            kit.hub().start(ChildSpec.of("c0", "plain", null)).join().orThrow();
+
+            assertThat(kit.join().hub().localMember().isUp()).isTrue();
+            assertThat(kit.join("test.defect=throws").hub().localMember().isUp()).isFalse();
+        }
+    }
+
     /** Check that a member tries children, stays unready, and gives them back. */
     private static void assertHalts(WebMember broken, String version, int children) {
         await().failFast(() -> isReady(broken)).until(() -> TRIED.contains(version));
@@ -327,6 +357,56 @@ class RolloutClusterTest {
                 Assert.state(rows >= 0, "No such column");
                 return IntStream.range(0, rows).mapToObj((i) -> ChildSpec.of("c" + i, "connection", null));
             };
+        }
+
+    }
+
+    @EnableAutoConfiguration
+    @Import(PlainFeed.class)
+    static class KitApplication {
+
+    }
+
+    @Import({ TestApplications.Database.class, OldPhases.Job.class })
+    static class OldPhases {
+
+        enum Phase {
+
+            READING
+
+        }
+
+        @HubProcess("job")
+        record Job(State<Phase> phase) implements ChildProcess<Void> {
+
+            @Override
+            public void run(ChildContext<Void> child) throws InterruptedException {
+                this.phase.set(this.phase.orElse(Phase.READING));
+                child.sleep(Duration.ofDays(1));
+            }
+
+        }
+
+    }
+
+    @Import({ TestApplications.Database.class, NewPhases.Job.class })
+    static class NewPhases {
+
+        enum Phase {
+
+            READING, VALIDATING
+
+        }
+
+        @HubProcess("job")
+        record Job(State<Phase> phase) implements ChildProcess<Void> {
+
+            @Override
+            public void run(ChildContext<Void> child) throws IOException {
+                this.phase.set(Phase.VALIDATING);
+                throw new IOException("No validator");
+            }
+
         }
 
     }

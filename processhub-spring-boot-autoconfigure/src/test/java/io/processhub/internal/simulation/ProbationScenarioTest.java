@@ -3,6 +3,7 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -225,12 +226,12 @@ class ProbationScenarioTest {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(ints = { 1, 30 })
-    void fixBecomesReadyAlthoughTheOldChildrenCannotHandOver(int children) {
+    @CsvSource({ "CANNOT_EXPORT, 1", "CANNOT_EXPORT, 30", "DEFERS_MOVES, 1", "DEFERS_MOVES, 30" })
+    void fixBecomesReadyAlthoughTheOldChildrenCannotHandOver(Behavior behavior, int children) {
         this.simulation.setup().useMigration(new ColdSwap(5, true, Duration.ofMinutes(10)));
         startRelease(3, children, 1);
         List<SimNode> old = List.copyOf(this.simulation.alive());
-        this.simulation.upstream().behave((node, _) -> old.contains(node) ? Behavior.CANNOT_EXPORT : Behavior.WORKS);
+        this.simulation.upstream().behave((node, _) -> old.contains(node) ? behavior : Behavior.WORKS);
         SimNode fix = join("2", 1).getFirst();
 
         run(140);
@@ -305,7 +306,7 @@ class ProbationScenarioTest {
         this.simulation.upstream().behave((_, _) -> outage);
         disconnect();
 
-        run(30);
+        run(45);
 
         assertThat(successor.objection()).isNull();
     }
@@ -482,6 +483,69 @@ class ProbationScenarioTest {
 
         assertThat(fix.objection()).isNull();
         assertThat(halted.isProven()).isFalse();
+    }
+
+    @Tag("long")
+    @Test
+    void releaseThatDamagesItsChildrenBorrowsNoOthers() {
+        startRelease(3, 30, 1);
+        SimNode broken = join("2", 1).getFirst();
+        Set<ChildKey> damaged = new HashSet<>();
+        this.simulation.upstream().behave((node, key) -> {
+            if (node.equals(broken)) {
+                damaged.add(key);
+            }
+            return damaged.contains(key) ? Behavior.THROWS : Behavior.WORKS;
+        });
+
+        downSeconds(600, 30, broken);
+
+        assertThat(damaged).hasSize(3);
+        assertThat(broken.objection()).contains("Check their states");
+    }
+
+    @Test
+    void childThatFailsOnceAfterItsReturnDoesNotExcuseItsType() {
+        startRelease(3, 1, 1);
+        SimNode holder = this.simulation.alive()
+            .stream()
+            .filter((node) -> !node.active().isEmpty())
+            .findFirst()
+            .orElseThrow();
+        SimNode broken = joinBroken("2", Behavior.THROWS);
+        run(4);
+        assertThat(broken.objection()).contains("failed in its trial");
+
+        holder.children().fail(ChildKey.of("k0"));
+
+        downSeconds(40, 1, broken);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void neitherPausedMovesNorACordonExcuseAFailure(boolean cordoned) {
+        startRelease(1, 30, 1);
+        SimNode old = this.simulation.alive().getFirst();
+        SimNode broken = joinBroken("2", Behavior.THROWS);
+        run(5);
+
+        old.signal(cordoned ? new CoordinatorInput.Cordon(true) : new CoordinatorInput.PauseMoves(true));
+
+        assertThat(downSeconds(40, 30, broken)).isZero();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({ "22, 40", "45, 260" })
+    void healthyReleaseWithASlowConstructorBecomesReady(int buildSeconds, int seconds) {
+        this.simulation.upstream().setBuildTime(Duration.ofSeconds(buildSeconds));
+        startRelease(3, 12, 1);
+        run(60);
+        SimNode successor = join("2", 1).getFirst();
+
+        run(seconds);
+
+        assertThat(successor.objection()).isNull();
     }
 
     @Test

@@ -165,7 +165,8 @@ final class SimChildren {
         }
         else {
             child.sendHeartbeats(this.simulation.setup().newHeartbeatTimer());
-            this.scheduler.after(this.scheduler.millis(0, 50), () -> up(child));
+            this.scheduler.after(this.scheduler.millis(0, 50).plus(this.simulation.upstream().buildTime()),
+                    () -> up(child));
         }
     }
 

@@ -31,7 +31,9 @@ final class SimHandover {
             return;
         }
         this.simulation.trace(child.key(), this.node.name(), "freezes " + child);
-        if (!freeze.forced() && this.simulation.setup().isChildDifficult(this.simulation.setup().chanceOfDeferral())) {
+        if (!freeze.forced()
+                && (this.simulation.upstream().behavior(this.node, child.key()) == SimUpstream.Behavior.DEFERS_MOVES
+                        || this.simulation.setup().isChildDifficult(this.simulation.setup().chanceOfDeferral()))) {
             reject(child, true);
             return;
         }

@@ -18,6 +18,8 @@ final class SimUpstream {
 
     private final Scheduler scheduler;
 
+    private Duration buildTime = Duration.ZERO;
+
     private final List<Connection> connections = new ArrayList<>();
 
     private final Map<ChildKey, Instant> connectedAt = new HashMap<>();
@@ -49,7 +51,7 @@ final class SimUpstream {
         /** It ends 12 s after a request to stop, which exceeds its grace period. */
         STOPS_SLOWLY,
 
-        IGNORES_STOP, HANGS_AND_IGNORES_STOP, CANNOT_EXPORT
+        IGNORES_STOP, HANGS_AND_IGNORES_STOP, CANNOT_EXPORT, DEFERS_MOVES
 
     }
 
@@ -86,6 +88,15 @@ final class SimUpstream {
             .isBefore(this.connectedAt.getOrDefault(child.key(), Instant.EPOCH).plusSeconds(45));
         return !connecting && !child.isHanging()
                 && !List.of(Behavior.THROWS, Behavior.IDLE).contains(behavior(node, child.key()));
+    }
+
+    /** Let the constructors of children take some time, as if they connected. */
+    void setBuildTime(Duration time) {
+        this.buildTime = time;
+    }
+
+    Duration buildTime() {
+        return this.buildTime;
     }
 
     void acceptAll() {
