@@ -28,6 +28,8 @@ public class LookupBenchmark {
 
     private static final int CALLS = 1000;
 
+    private static final int PAGE = 100;
+
     private final ConcurrentHashMap<String, Integer> map = new ConcurrentHashMap<>();
 
     private final List<String> present = shuffled("c");
@@ -99,6 +101,23 @@ public class LookupBenchmark {
     @Benchmark
     public List<ChildRecord> withTagOfTen(OneHub one) {
         return one.hub().withTag("ten");
+    }
+
+    /** List all children in pages of 100, which should cost little more than one list. */
+    @Benchmark
+    public int listInPages(OneHub one) {
+        int count = 0;
+        List<ChildRecord> page = one.hub().children(io.processhub.Scope.GLOBAL, "", PAGE);
+        while (!page.isEmpty()) {
+            count += page.size();
+            page = one.hub().children(io.processhub.Scope.GLOBAL, page.getLast().key().value(), PAGE);
+        }
+        return count;
+    }
+
+    @Benchmark
+    public List<ChildRecord> listAtOnce(OneHub one) {
+        return one.hub().children();
     }
 
 }

@@ -1,14 +1,14 @@
 package io.processhub.internal.actuate;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -97,48 +97,36 @@ public record ChildPage(List<Row> children, @Nullable String next) {
         String state = query.stateFilter();
         String after = query.afterOrFirst();
         String search = (query.search() != null) ? query.search().toLowerCase(Locale.ROOT) : null;
-        List<ChildRecord> found = new ArrayList<>();
-        Consumer<ChildRecord> look = (row) -> {
-            if (row.key().value().compareTo(after) > 0 && isHeldBy(query.member(), row) && isIn(state, row)
-                    && (query.type() == null || query.type().equals(row.spec().type()))
-                    && (search == null || row.key().value().toLowerCase(Locale.ROOT).contains(search))) {
-                found.add(row);
-            }
-        };
-        rows(hub, query).forEach(look);
-        hub.hub().registry().forEachRecord((row) -> {
-            if (row.isRemoved() && isStuck(row) && (query.tag() == null || row.spec().tags().contains(query.tag()))) {
-                look.accept(row);
-            }
-        });
-        found.sort(Comparator.comparing(ChildRecord::key));
-        return found;
+        Predicate<ChildRecord> matches = (row) -> row.key().value().compareTo(after) > 0
+                && (!row.isRemoved() || isStuck(row)) && isHeldBy(query.member(), row) && isIn(state, row)
+                && (query.type() == null || query.type().equals(row.spec().type()))
+                && (search == null || row.key().value().toLowerCase(Locale.ROOT).contains(search));
+        StatusOverlayRegistry registry = hub.hub().registry();
+        Stream<ChildRecord> records = registry.recordsAfter(after, query.tag())
+            .filter(matches)
+            .limit(query.pageSize() + 1);
+        return Stream.concat(records, entities(registry, query).filter(matches))
+            .sorted(Comparator.comparing(ChildRecord::key))
+            .toList();
     }
 
-    private static List<ChildRecord> rows(OperatedHub hub, Query query) {
+    /** Return the entities within ranges that may be on the page. They have no tags. */
+    private static Stream<ChildRecord> entities(StatusOverlayRegistry registry, Query query) {
         if (query.tag() != null) {
-            return hub.hub().registry().withTag(query.tag());
+            return Stream.empty();
         }
-        if (query.member() == null && query.state() == null && query.type() == null && query.search() == null) {
-            return hub.hub().registry().list(null, query.afterOrFirst(), query.pageSize() + 1);
-        }
-        List<ChildRecord> all = new ArrayList<>();
-        StatusOverlayRegistry registry = hub.hub().registry();
         String state = query.stateFilter();
-        if (state == null || state.equals(Claim.State.RUNNING.name())) {
-            registry.forEachRecord(all::add);
-            // A filter on the state may still drop the few entities that are stuck.
-            all.addAll(registry.listInRanges(
-                    (member) -> query.member() == null || Query.isNamed(query.member(), member),
-                    new EntityMessage.EntityFilter(query.afterOrFirst(),
-                            (query.type() != null) ? EntityKeys.prefixOf(query.type()) : "",
-                            Objects.toString(query.search(), "").toLowerCase(Locale.ROOT), 2 * query.pageSize() + 1)));
+        if (state != null && !state.equals(Claim.State.RUNNING.name())) {
+            return registry.stuckInRanges();
         }
-        else {
-            StatusOverlayRegistry.count(registry, (row, _) -> all.add(row));
-        }
-        all.removeIf(ChildRecord::isRemoved);
-        return all;
+        // A filter on the state may still drop the few entities that are stuck.
+        int limit = ((state != null) ? 2 : 1) * query.pageSize() + 1;
+        EntityMessage.EntityFilter filter = new EntityMessage.EntityFilter(query.afterOrFirst(),
+                (query.type() != null) ? EntityKeys.prefixOf(query.type()) : "",
+                Objects.toString(query.search(), "").toLowerCase(Locale.ROOT), limit);
+        return registry
+            .listInRanges((member) -> query.member() == null || Query.isNamed(query.member(), member), filter)
+            .stream();
     }
 
     private static boolean isHeldBy(@Nullable String member, ChildRecord row) {

@@ -70,6 +70,22 @@ public record StatusOverlayRegistry(MemberId self, RegistryView view, ChildThrea
         return found;
     }
 
+    /**
+     * Return the records after an ID lazily in key order, including those of stopped
+     * children. As in {@link #withTag}, a tag also selects dormant schedules.
+     */
+    public Stream<ChildRecord> recordsAfter(String id, @Nullable String tag) {
+        boolean current = this.upToDate.getAsBoolean();
+        return this.view.recordsAfter(id)
+            .filter((row) -> (tag != null) ? row.spec().tags().contains(tag) : isShown(row))
+            .map((row) -> current ? row : overlay(row));
+    }
+
+    /** Return the stuck entities that the members have reported for their ranges. */
+    public Stream<ChildRecord> stuckInRanges() {
+        return this.entities.directory().counts().statuses().stream().flatMap((status) -> status.stuck().stream());
+    }
+
     /** Return the first entities within the ranges of some members. */
     public List<ChildRecord> listInRanges(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
         // A stopped hub would not receive the responses of other members.
@@ -79,13 +95,12 @@ public record StatusOverlayRegistry(MemberId self, RegistryView view, ChildThrea
 
     @Override
     public List<ChildRecord> list(@Nullable MemberId member, String after, int limit) {
-        return Stream
-            .concat(overlay(this.view.select((row) -> isShown(row) && (member == null || row.claimOf(member) != null),
-                    after, limit))
-                .stream(),
-                    listInRanges((holder) -> member == null || member.equals(holder),
-                            new EntityMessage.EntityFilter(after, "", "", limit))
-                        .stream())
+        Stream<ChildRecord> records = recordsAfter(after, null)
+            .filter((row) -> !row.isRemoved() && (member == null || row.claimOf(member) != null))
+            .limit(Math.max(0, limit));
+        List<ChildRecord> active = listInRanges((holder) -> member == null || member.equals(holder),
+                new EntityMessage.EntityFilter(after, "", "", limit));
+        return Stream.concat(records, active.stream())
             .sorted(Comparator.comparing(ChildRecord::key))
             .limit(Math.max(0, limit))
             .toList();

@@ -32,7 +32,7 @@ public record EntityRanges(ConsistentHashing ring) implements DistributionStrate
     public static final int EPOCHS = 1 << 14;
 
     /** No entity has this prefix, because a type name is never empty. */
-    private static final String PREFIX = EntityKeys.PREFIX + "/";
+    public static final String PREFIX = EntityKeys.PREFIX + "/";
 
     /** Precedes the entity type in the type of a range. */
     private static final String TYPE_PREFIX = "@range/";

@@ -3,7 +3,6 @@ package io.processhub.internal.range;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -20,6 +19,7 @@ import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
@@ -112,12 +112,13 @@ public final class EntityDirectory {
     }
 
     private List<ChildRecord> collect(Predicate<MemberId> members, EntityMessage.EntityFilter filter, boolean strict) {
-        Set<MemberId> holders = new HashSet<>();
-        this.rules.view().forEach((row) -> {
-            if (EntityRanges.isRange(row.key())) {
-                row.claims().stream().map(Claim::member).filter(members).forEach(holders::add);
-            }
-        });
+        Set<MemberId> holders = this.rules.view()
+            .recordsAfter(EntityRanges.PREFIX)
+            .takeWhile((row) -> EntityRanges.isRange(row.key()))
+            .flatMap((row) -> row.claims().stream())
+            .map(Claim::member)
+            .filter(members)
+            .collect(Collectors.toSet());
         List<CompletableFuture<List<ChildRecord>>> lists = holders.stream()
             .map((member) -> list(member, filter, new ArrayList<>()))
             .map((list) -> strict ? list : list.exceptionally((_) -> List.of()))

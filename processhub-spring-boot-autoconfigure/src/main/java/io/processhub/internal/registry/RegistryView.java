@@ -4,13 +4,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -52,6 +53,19 @@ public final class RegistryView implements Hub.Registry {
     private long changes;
 
     private volatile boolean seenEntities;
+
+    /** How many keys have been added so far. */
+    private volatile long additions;
+
+    /** Readers maintain the order, so that it costs the event loop no time. */
+    private volatile Order order = Order.NONE;
+
+    /** The sorted keys after a number of additions. Some may have been evicted since. */
+    private record Order(long additions, List<ChildKey> keys) {
+
+        static final Order NONE = new Order(-1, List.of());
+
+    }
 
     /**
      * Return a child's record, even if the child has been stopped, or {@code null} if
@@ -97,7 +111,7 @@ public final class RegistryView implements Hub.Registry {
      * another one.
      */
     public void mirror(ChildKey key, @Nullable ChildRecord row) {
-        account(key, (row != null) ? this.rows.put(key, row) : this.rows.remove(key), row);
+        account(key, (row != null) ? this.rows.put(key, row) : evict(key), row);
     }
 
     /**
@@ -128,9 +142,13 @@ public final class RegistryView implements Hub.Registry {
         return this.rows.size() - this.live;
     }
 
-    /** Remove the record of a stopped child. */
-    void evict(ChildKey key) {
-        this.rows.remove(key);
+    /** Remove the record of a stopped child, and return it. */
+    @Nullable ChildRecord evict(ChildKey key) {
+        if (this.rows.size() <= this.order.keys().size() / 2) {
+            // Release the evicted keys.
+            this.order = Order.NONE;
+        }
+        return this.rows.remove(key);
     }
 
     /**
@@ -170,6 +188,9 @@ public final class RegistryView implements Hub.Registry {
         ChildRecord before = (old == null || old.isRemoved()) ? null : old;
         ChildRecord after = (row == null || row.isRemoved()) ? null : row;
         this.changes++;
+        if (old == null && row != null) {
+            this.additions++;
+        }
         this.digest[bucket(key)] += fingerprint(row) - fingerprint(old);
         this.live += ((after == null) ? 0 : 1) - ((before == null) ? 0 : 1);
         this.seenEntities |= after != null && (EntityRanges.isRange(key) || EntityKeys.isEntity(key));
@@ -232,14 +253,39 @@ public final class RegistryView implements Hub.Registry {
 
     @Override
     public List<ChildRecord> list(@Nullable MemberId member, String after, int limit) {
-        return select((row) -> member == null || row.claimOf(member) != null, after, limit);
+        // The event loop calls this, and must not sort the records of other members.
+        return sorted(this.rows.values()
+            .stream()
+            .filter((row) -> (member == null || row.claimOf(member) != null) && row.key().value().compareTo(after) > 0))
+            .limit(Math.max(0, limit))
+            .toList();
     }
 
-    /** Return the first records after a key that meet a condition. */
-    public List<ChildRecord> select(Predicate<ChildRecord> condition, String after, int limit) {
-        return sorted(
-                this.rows.values().stream().filter(condition).filter((row) -> row.key().value().compareTo(after) > 0),
-                limit);
+    /**
+     * Return the records after an ID lazily in key order, including those of stopped
+     * children. This may sort all keys, so the event loop must not call it.
+     */
+    public Stream<ChildRecord> recordsAfter(String id) {
+        List<ChildKey> keys = sortedKeys();
+        // Compare strings, because the ID need not be a valid key.
+        int index = Collections.binarySearch(keys, id, Comparator.comparing(Object::toString));
+        return keys.subList((index >= 0) ? index + 1 : -index - 1, keys.size())
+            .stream()
+            .map(this.rows::get)
+            .filter(Objects::nonNull);
+    }
+
+    private List<ChildKey> sortedKeys() {
+        Order known = this.order;
+        long added = this.additions;
+        if (known.additions() != added) {
+            // Begin with the previous order, which makes the sort almost linear.
+            Set<ChildKey> keys = new LinkedHashSet<>(known.keys());
+            keys.addAll(this.rows.keySet());
+            known = new Order(added, keys.stream().filter(this.rows::containsKey).sorted().toList());
+            this.order = known;
+        }
+        return known.keys();
     }
 
     @Override
@@ -254,24 +300,11 @@ public final class RegistryView implements Hub.Registry {
     }
 
     private List<ChildRecord> indexed(Collection<ChildKey> keys, Predicate<ChildSpec> condition) {
-        return sorted(
-                keys.stream().map(this::get).flatMap(Stream::ofNullable).filter((row) -> condition.test(row.spec())),
-                Integer.MAX_VALUE);
+        return sorted(keys.stream().map(this::get).filter((row) -> row != null && condition.test(row.spec()))).toList();
     }
 
-    /** Return the first records in key order, without sorting all of them. */
-    private static List<ChildRecord> sorted(Stream<ChildRecord> rows, int limit) {
-        PriorityQueue<ChildRecord> first = new PriorityQueue<>(BY_KEY.reversed());
-        rows.filter((row) -> !row.isRemoved() && limit > 0).forEach((row) -> {
-            if (first.size() < limit) {
-                first.add(row);
-            }
-            else if (BY_KEY.compare(row, first.element()) < 0) {
-                first.remove();
-                first.add(row);
-            }
-        });
-        return first.stream().sorted(BY_KEY).toList();
+    private static Stream<ChildRecord> sorted(Stream<ChildRecord> rows) {
+        return rows.filter((row) -> !row.isRemoved()).sorted(BY_KEY);
     }
 
     @Override

@@ -52,6 +52,27 @@ class RegistryViewTest {
     }
 
     @Test
+    void theOrderOfTheRecordsFollowsAdditionsAndEvictions() {
+        this.view.apply(row("d", 1, A));
+        this.view.apply(row("b", 1, A));
+        assertThat(keys(this.view.recordsAfter("").toList())).containsExactly("b", "d");
+
+        this.view.apply(row("c", 1, A));
+        this.view.mirror(ChildKey.of("a"), row("a", 1, A));
+        this.view.apply(stopped(row("b", 1, A)));
+        assertThat(keys(this.view.recordsAfter("").toList())).containsExactly("a", "b", "c", "d");
+        assertThat(keys(this.view.recordsAfter("b").toList())).containsExactly("c", "d");
+        assertThat(keys(this.view.recordsAfter("cc").toList())).containsExactly("d");
+        assertThat(this.view.recordsAfter("d")).isEmpty();
+
+        this.view.evict(ChildKey.of("b"));
+        assertThat(keys(this.view.recordsAfter("a").toList())).containsExactly("c", "d");
+        ChildRecord restarted = row("b", 2, B);
+        this.view.apply(restarted);
+        assertThat(this.view.recordsAfter("a")).hasSize(3).startsWith(restarted);
+    }
+
+    @Test
     void theTagIndexFollowsANewSpec() {
         this.view.apply(row("a", 1, A, "red", "green"));
         this.view.apply(row("a", 2, A, "green", "blue"));

@@ -219,8 +219,8 @@ final class SimRanges {
 
     void convert() {
         List<ChildKey> obsolete = this.rules.view()
-            .select(this.rules::mustStop, "", Integer.MAX_VALUE)
-            .stream()
+            .recordsAfter("")
+            .filter((row) -> !row.isRemoved() && this.rules.mustStop(row))
             .map(ChildRecord::key)
             .toList();
         if (!obsolete.isEmpty() && this.node.quorum().held()) {
