@@ -118,7 +118,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
         Map<ChildKey, Entry> stored = new HashMap<>();
         for (List<ChildKey> part : session.split(keys, (_) -> 0)) {
             session
-                .query(new Sql("select " + columns + " from " + this.table).add(this.entities.where(part)),
+                .query(session.dialect().selectEntities(this.entities, columns, part),
                         (row) -> Map.entry(SchemaCheck.requireRequested(row.getString("child_key"), part), entry(row)))
                 .forEach((row) -> stored.put(row.getKey(), row.getValue()));
         }

@@ -8,6 +8,7 @@ import java.util.Locale;
 
 import javax.sql.DataSource;
 
+import io.processhub.ChildKey;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;
 import org.jspecify.annotations.Nullable;
 
@@ -257,6 +258,11 @@ public interface Dialect {
      */
     default Sql whereIdIn(String select, List<String> ids) {
         return new Sql(select + " where ").in("id", ids);
+    }
+
+    /** Return a query for some columns of the entities with the given keys. */
+    default Sql selectEntities(EntityTable table, String columns, List<ChildKey> keys) {
+        return table.select(columns, keys);
     }
 
     /**

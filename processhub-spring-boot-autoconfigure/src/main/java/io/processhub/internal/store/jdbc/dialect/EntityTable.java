@@ -33,6 +33,10 @@ public record EntityTable(String name, String hubId, RowAddresses addresses) {
         return new Sql(" where hub_id = ?", this.hubId).andKeyIn(keys);
     }
 
+    Sql select(String columns, List<ChildKey> keys) {
+        return new Sql("select " + columns + " from " + this.name).add(where(keys));
+    }
+
     /** Select a page of the keys with a prefix, in order. It may include other keys. */
     public Sql wherePrefix(Dialect dialect, String prefix, @Nullable ChildKey after, int limit) {
         String listIndex = dialect.listIndex();

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
 
+import io.processhub.ChildKey;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;
 import org.jspecify.annotations.Nullable;
@@ -193,6 +194,21 @@ final class PostgresDialect implements Dialect {
     @Override
     public Sql whereIdIn(String select, List<String> ids) {
         return new Sql(CACHED_PLAN + select + " where id = any(?::text[])", (Object) ids.toArray(String[]::new));
+    }
+
+    /**
+     * Until it has statistics, PostgreSQL would compare all rows of the hub with a list
+     * of keys.
+     */
+    @Override
+    public Sql selectEntities(EntityTable table, String columns, List<ChildKey> keys) {
+        if (keys.size() == 1) {
+            return table.select(columns, keys);
+        }
+        return new Sql(
+                "select " + columns + " from unnest(?::text[]) k (id), lateral (select * from " + table.name()
+                        + " where hub_id = ? and child_key = k.id limit 1) e",
+                keys.stream().map(ChildKey::value).toArray(String[]::new), table.hubId());
     }
 
     @Override
