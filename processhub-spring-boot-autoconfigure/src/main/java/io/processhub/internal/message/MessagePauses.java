@@ -118,7 +118,7 @@ public final class MessagePauses {
         Snapshot earlier = this.last;
         String fingerprint = rows.fingerprint(now);
         PauseSet pauses = fingerprint.equals(earlier.fingerprint()) ? earlier.pauses()
-                : new PauseSet(rows.list(now).stream().map(MessagePauses::decode).toList());
+                : earlier.pauses().updatedTo(rows.list(now), MessagePauses::decode);
         return publish(new Snapshot(pauses, fingerprint, begin, Time.after(VALIDITY)));
     }
 

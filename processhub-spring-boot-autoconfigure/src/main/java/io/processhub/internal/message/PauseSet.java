@@ -1,6 +1,7 @@
 package io.processhub.internal.message;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 import io.processhub.MessagePause;
 import io.processhub.MessageSelector;
 import io.processhub.internal.store.Lane;
+import io.processhub.internal.store.PauseStore;
 import org.jspecify.annotations.Nullable;
 
 /** The pauses that were stored at one time. Immutable. */
@@ -82,6 +84,19 @@ public final class PauseSet {
         added.forEach((pause) -> next.merge(groupOf(pause), List.of(pause),
                 (known, one) -> Stream.concat(known.stream(), one.stream()).toList()));
         return new PauseSet(next);
+    }
+
+    /** Return the pauses of the rows. Rows never change, so only new ones are decoded. */
+    PauseSet updatedTo(List<PauseStore.Row> rows, Function<PauseStore.Row, Stored> decoder) {
+        Map<String, Stored> gone = HashMap.newHashMap(rows.size());
+        this.byGroup.values().forEach((pauses) -> pauses.forEach((pause) -> gone.put(pause.id(), pause)));
+        List<Stored> added = new ArrayList<>();
+        for (PauseStore.Row row : rows) {
+            if (gone.remove(row.id()) == null) {
+                added.add(decoder.apply(row));
+            }
+        }
+        return (added.isEmpty() && gone.isEmpty()) ? this : with(added, List.copyOf(gone.values()));
     }
 
     boolean isEmpty() {
