@@ -13,7 +13,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
@@ -27,18 +26,14 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
-import io.processhub.Hub;
-import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
 import io.processhub.internal.SourceStatus;
 import io.processhub.internal.hub.LocalHub;
-import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.hub.Vitals;
 import io.processhub.internal.message.MessageEvent;
 import io.processhub.internal.message.MessageStalls;
 import io.processhub.internal.message.MessageWait.Cause;
-import io.processhub.internal.restart.FailingReplicas;
 import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.internal.store.WriteMonitor;
 import org.jspecify.annotations.Nullable;
@@ -153,13 +148,10 @@ public final class HubMeters implements MeterBinder {
                 "1 if this member may run children, 0 if not");
         meters.gauge("processhub.arbiter", (hub) -> arbiter(hub.vitals()),
                 "0 if this member's last request to the arbiter database failed, otherwise 1");
-        // The registry must not be cached, because every start of the hub creates a new
-        // one.
-        meters.gauge("processhub.registry.size", (hub) -> hub.registry().size(), "Children on all members");
-        meters.gauge("processhub.registry.pending", (hub) -> count(hub, ChildRecord::isPending),
+        meters.gauge("processhub.registry.size", (_) -> this.counts.get().size, "Children on all members");
+        meters.gauge("processhub.registry.pending", (_) -> this.counts.get().pending,
                 "Children that no member is currently eligible to run");
-        meters.gauge("processhub.registry.paused", (hub) -> count(hub, ChildRecord::isPaused),
-                "Paused children of the whole hub");
+        meters.gauge("processhub.registry.paused", (_) -> this.counts.get().paused, "Paused children of the whole hub");
     }
 
     private static void bindSource(Meters meters, String source) {
@@ -182,10 +174,9 @@ public final class HubMeters implements MeterBinder {
                 .gauge("processhub.children.stalled", (hub) -> hub.vitals().stalled().getOrDefault(step, 0),
                         "Children that should be running but have been stalled for 30 seconds");
         }
-        meters.gauge("processhub.children.quarantined", HubMeters::quarantined,
+        meters.gauge("processhub.children.quarantined", (_) -> this.counts.get().quarantined,
                 "Children parked on this member because they may have crashed other members");
-        meters.gauge("processhub.children.failing",
-                (hub) -> count(hub, (row) -> FailingReplicas.failsOn(hub.localMember().id(), row)),
+        meters.gauge("processhub.children.failing", (_) -> this.counts.get().failing,
                 "Children that keep failing on this member, or whose standby is parked here");
         meters.gauge("processhub.entities.active", LocalHub::activeEntities, "Entities that are active on this member");
         meters.gauge("processhub.memory.pressure", (hub) -> hub.memory().pressure(),
@@ -287,7 +278,7 @@ public final class HubMeters implements MeterBinder {
         for (Claim.State state : Claim.State.values()) {
             for (Role role : Role.values()) {
                 ChildCounts.Kind kind = new ChildCounts.Kind(type, state, role);
-                Gauge.builder("processhub.children", this.counts, (counted) -> counted.count(kind))
+                Gauge.builder("processhub.children", this.counts, (counted) -> counted.get().of(kind))
                     .description("Children for which this member holds a claim")
                     .tags(meters.tags().and("state", name(state), "role", name(role)))
                     .register(meters.registry());
@@ -297,20 +288,6 @@ public final class HubMeters implements MeterBinder {
 
     private static double arbiter(Vitals vitals) {
         return !vitals.arbitrated() ? Double.NaN : (vitals.arbiterFailure() == null) ? 1 : 0;
-    }
-
-    private static double quarantined(Hub hub) {
-        MemberId self = hub.localMember().id();
-        return count(hub, (row) -> {
-            Claim claim = row.claimOf(self);
-            return claim != null && claim.isQuarantined();
-        });
-    }
-
-    private static int count(Hub hub, Predicate<ChildRecord> condition) {
-        int[] count = { 0 };
-        StatusOverlayRegistry.count(hub.registry(), (row, _) -> count[0] += condition.test(row) ? 1 : 0);
-        return count[0];
     }
 
     private static String name(Enum<?> value) {

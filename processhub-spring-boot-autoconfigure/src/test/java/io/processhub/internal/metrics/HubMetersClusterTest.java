@@ -107,12 +107,13 @@ class HubMetersClusterTest {
             assertThat(sum("processhub_child_restarts_total", "type=\"doomed\"")).isEqualTo(1);
             assertThat(sum("processhub_child_start_seconds_count", "type=\"idle\"", "error=\"none\"")).isEqualTo(IDLE);
             assertThat(sum("processhub_child_start_seconds_count", "type=\"doomed\"", "error=\"none\"")).isEqualTo(2);
+            assertThat(this.members).map((member) -> PrometheusScrape.of(member).sum("processhub_registry_size"))
+                .containsOnly(IDLE + 1.0);
         });
         assertThat(sum("processhub_children", "type=\"unknown\"")).isZero();
         assertThat(this.members).map(PrometheusScrape::of).allSatisfy((scrape) -> {
             assertThat(scrape.sum("processhub_members")).isEqualTo(3);
             assertThat(scrape.sum("processhub_members_required")).isEqualTo(2);
-            assertThat(scrape.sum("processhub_registry_size")).isEqualTo(IDLE + 1);
             assertThat(scrape.sum("processhub_loop_lag_seconds")).isBetween(0.0, 60.0);
             assertThat(scrape.sum("processhub_lease_remaining_seconds")).isBetween(0.0, 2.5);
         });
