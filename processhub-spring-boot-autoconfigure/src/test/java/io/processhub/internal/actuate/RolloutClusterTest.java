@@ -392,18 +392,18 @@ class RolloutClusterTest {
     @Import({ TestApplications.Database.class, NewPhases.Job.class })
     static class NewPhases {
 
-        enum Phase {
+        enum NewPhase {
 
             READING, VALIDATING
 
         }
 
         @HubProcess("job")
-        record Job(State<Phase> phase) implements ChildProcess<Void> {
+        record Job(State<NewPhase> phase) implements ChildProcess<Void> {
 
             @Override
             public void run(ChildContext<Void> child) throws IOException {
-                this.phase.set(Phase.VALIDATING);
+                this.phase.set(NewPhase.VALIDATING);
                 throw new IOException("No validator");
             }
 
