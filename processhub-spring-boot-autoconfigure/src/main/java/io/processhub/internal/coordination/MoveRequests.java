@@ -171,7 +171,7 @@ final class MoveRequests {
         }
         Member target = this.member.membership().findUp(call.target());
         if (target == null || target.isUnproven()) {
-            return "member " + call.target() + " is unknown, unproven or not accepting children; choose one of "
+            return "member " + call.target() + " is unknown or not accepting children; choose one of "
                     + this.member.membership().up().stream().filter(Member::isUp).map(Member::id).toList();
         }
         if (claim == null) {

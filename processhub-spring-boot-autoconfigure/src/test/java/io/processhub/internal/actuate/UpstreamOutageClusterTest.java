@@ -139,7 +139,9 @@ class UpstreamOutageClusterTest {
             assertThat(resumed.detail()).contains("declares it as paused");
             assertThat(member.hub().resumeByType("connection").join().isOk()).isFalse();
             assertThat(member.post(HUB + "/restart", "{\"id\":\"a\"}").detail()).contains("its source");
-            assertThat(member.post(HUB + "/resume", "{\"type\":\"connection\"}").text()).isEqualTo("{\"ids\":[]}");
+            JsonNode bulk = member.post(HUB + "/resume", "{\"type\":\"connection\"}").body();
+            assertThat(bulk.required("ids")).isEmpty();
+            assertThat(bulk.required("changed").asInt()).isZero();
         }
     }
 
