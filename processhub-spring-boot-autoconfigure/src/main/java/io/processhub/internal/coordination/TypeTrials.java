@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The trials of one child type on an unproven member. A <em>trial</em> borrows a few
- * children. It passes if all that arrive last without a failure, and one of them sends a
- * heartbeat unless the type is idle. A child that fails becomes a <em>suspect</em>: it
- * returns, and has to pass a later trial unless it is down elsewhere too.
+ * children. It passes if all that arrive run for ten seconds without a failure, and one
+ * of them sends a heartbeat unless the type is idle. A child that fails becomes a
+ * <em>suspect</em>: it returns, and has to pass a later trial unless it is down elsewhere
+ * too.
  */
 final class TypeTrials {
 
@@ -53,10 +54,13 @@ final class TypeTrials {
     /** How long a requested child may seem immovable. It may only be slow to stop. */
     private static final Duration STOP_TIME = Duration.ofSeconds(20);
 
-    /** How long no child must be on offer. One that moves can be missed for a moment. */
+    /**
+     * How long no member must offer a child before the type is skipped. A child that is
+     * moving can be missed briefly.
+     */
     private static final Duration SETTLING_TIME = Duration.ofSeconds(2);
 
-    /** The same after a failure, from which a returned child may need to recover. */
+    /** The settling time after a failed trial, which lets returned children recover. */
     private static final Duration RECOVERY_TIME = Duration.ofSeconds(20);
 
     private final LocalMember member;
@@ -84,7 +88,7 @@ final class TypeTrials {
 
     private Instant nextTrial;
 
-    /** When a child last counted. */
+    /** When a child was last seen that works or may yet do so, and can move here. */
     private Instant countedAt;
 
     /** When a child last was sending heartbeats on another member, or needed none. */
@@ -152,7 +156,7 @@ final class TypeTrials {
     }
 
     /**
-     * A child that can come here.
+     * A child that can move to this member.
      *
      * @param borrower the unproven member that has it, which may be this one
      * @param extraMoves how many moves a loan would add to those of the deployment

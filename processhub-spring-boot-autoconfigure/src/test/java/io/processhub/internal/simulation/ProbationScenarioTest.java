@@ -54,7 +54,7 @@ class ProbationScenarioTest {
         List<SimNode> successors = join("2", count);
         run(20 * count + 10);
         assertThat(successors).allMatch(SimNode::isProven);
-        assertThat(this.simulation.upstream().takeConnections()).hasSizeBetween(1, 3 * count * replicas);
+        assertThat(this.simulation.upstream().takeConnections()).hasSizeBetween(1, 3 * count);
     }
 
     @ParameterizedTest
