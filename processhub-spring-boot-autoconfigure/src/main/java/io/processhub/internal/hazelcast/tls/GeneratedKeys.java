@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
@@ -87,12 +86,7 @@ public final class GeneratedKeys implements Supplier<TlsContext> {
             X509Certificate certificate = SelfSignedCertificate.of(pair);
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
-            // The store has no password and never leaves the memory. More iterations
-            // would only delay the startup.
-            store.setEntry("member",
-                    new KeyStore.PrivateKeyEntry(pair.getPrivate(), new X509Certificate[] { certificate }),
-                    new KeyStore.PasswordProtection(new char[0], "PBEWithHmacSHA256AndAES_256",
-                            new PBEParameterSpec(new byte[16], 1)));
+            store.setKeyEntry("member", pair.getPrivate(), new char[0], new X509Certificate[] { certificate });
             KeyManagerFactory managers = KeyManagerFactory.getInstance("SunX509");
             managers.init(store, new char[0]);
             String text = encode(certificate);
