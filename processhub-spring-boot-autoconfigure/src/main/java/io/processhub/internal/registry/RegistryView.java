@@ -4,16 +4,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -54,18 +54,14 @@ public final class RegistryView implements Hub.Registry {
 
     private volatile boolean seenEntities;
 
-    /** How many keys have been added so far. */
-    private volatile long additions;
+    /** The keys by their text. It costs nothing until the records are first listed. */
+    private final NavigableMap<String, ChildKey> order = new ConcurrentSkipListMap<>();
 
-    /** Readers maintain the order, so that it costs the event loop no time. */
-    private volatile Order order = Order.NONE;
+    /** Whether the event loop adds its new keys to the order. */
+    private volatile boolean ordering;
 
-    /** The sorted keys after a number of additions. Some may have been evicted since. */
-    private record Order(long additions, List<ChildKey> keys) {
-
-        static final Order NONE = new Order(-1, List.of());
-
-    }
+    /** Whether the order also has the earlier keys. Guarded by this view. */
+    private boolean ordered;
 
     /**
      * Return a child's record, even if the child has been stopped, or {@code null} if
@@ -144,11 +140,9 @@ public final class RegistryView implements Hub.Registry {
 
     /** Remove the record of a stopped child, and return it. */
     @Nullable ChildRecord evict(ChildKey key) {
-        if (this.rows.size() <= this.order.keys().size() / 2) {
-            // Release the evicted keys.
-            this.order = Order.NONE;
-        }
-        return this.rows.remove(key);
+        ChildRecord row = this.rows.remove(key);
+        this.order.remove(key.value());
+        return row;
     }
 
     /**
@@ -188,8 +182,8 @@ public final class RegistryView implements Hub.Registry {
         ChildRecord before = (old == null || old.isRemoved()) ? null : old;
         ChildRecord after = (row == null || row.isRemoved()) ? null : row;
         this.changes++;
-        if (old == null && row != null) {
-            this.additions++;
+        if (old == null && row != null && this.ordering) {
+            this.order.put(key.value(), key);
         }
         this.digest[bucket(key)] += fingerprint(row) - fingerprint(old);
         this.live += ((after == null) ? 0 : 1) - ((before == null) ? 0 : 1);
@@ -263,29 +257,20 @@ public final class RegistryView implements Hub.Registry {
 
     /**
      * Return the records after an ID lazily in key order, including those of stopped
-     * children. This may sort all keys, so the event loop must not call it.
+     * children. The first call sorts all keys, so the event loop must not make it.
      */
     public Stream<ChildRecord> recordsAfter(String id) {
-        List<ChildKey> keys = sortedKeys();
-        // Compare strings, because the ID need not be a valid key.
-        int index = Collections.binarySearch(keys, id, Comparator.comparing(Object::toString));
-        return keys.subList((index >= 0) ? index + 1 : -index - 1, keys.size())
-            .stream()
-            .map(this.rows::get)
-            .filter(Objects::nonNull);
+        completeOrder();
+        return this.order.tailMap(id, false).values().stream().map(this.rows::get).filter(Objects::nonNull);
     }
 
-    private List<ChildKey> sortedKeys() {
-        Order known = this.order;
-        long added = this.additions;
-        if (known.additions() != added) {
-            // Begin with the previous order, which makes the sort almost linear.
-            Set<ChildKey> keys = new LinkedHashSet<>(known.keys());
-            keys.addAll(this.rows.keySet());
-            known = new Order(added, keys.stream().filter(this.rows::containsKey).sorted().toList());
-            this.order = known;
+    /** A key that is evicted meanwhile may remain in the order, where readers skip it. */
+    private synchronized void completeOrder() {
+        if (!this.ordered) {
+            this.ordering = true;
+            this.rows.keySet().forEach((key) -> this.order.put(key.value(), key));
+            this.ordered = true;
         }
-        return known.keys();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.processhub.internal.registry;
 
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -9,6 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
+import com.sun.management.ThreadMXBean;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
@@ -70,6 +72,22 @@ class RegistryViewTest {
         ChildRecord restarted = row("b", 2, B);
         this.view.apply(restarted);
         assertThat(this.view.recordsAfter("a")).hasSize(3).startsWith(restarted);
+    }
+
+    @Test
+    void aPageAfterAnAdditionDoesNotCopyTheRegistry() {
+        int records = 20_000;
+        IntStream.range(0, records).forEach((i) -> this.view.apply(row("child-" + i, 1, A)));
+        assertThat(this.view.recordsAfter("").limit(10)).hasSize(10);
+        this.view.apply(row("a", 1, A));
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        List<ChildRecord> page = this.view.recordsAfter("").limit(10).toList();
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+        assertThat(keys(page)).hasSize(10).startsWith("a", "child-0");
+        assertThat(allocated).as("less than one reference per record").isLessThan(4L * records);
     }
 
     @Test
