@@ -96,7 +96,10 @@ public final class MessagePoller implements DueWork.Source {
 
     private long polls;
 
-    /** A snapshot slows only reads of messages, so without any the check can be rare. */
+    /**
+     * Without due messages, the check can be rare. A snapshot also slows the writes of a
+     * busy entity, but only gradually.
+     */
     private boolean snapshotCheckWanted;
 
     private volatile MessageStore.Backlog backlog = MessageStore.Backlog.NONE;
