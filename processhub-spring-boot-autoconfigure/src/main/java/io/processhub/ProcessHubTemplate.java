@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -197,6 +198,7 @@ public class ProcessHubTemplate implements ProcessHubOperations {
 
     @Override
     public List<ChildRecord> children(Scope scope, String after, int limit) {
+        Objects.requireNonNull(after, "'after' must not be null; pass an empty string for the first page");
         return this.hub.lookups().list(scope == Scope.LOCAL ? this.hub.localMember().id() : null, after, limit);
     }
 

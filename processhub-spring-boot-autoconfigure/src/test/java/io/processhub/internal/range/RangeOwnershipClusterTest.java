@@ -44,6 +44,7 @@ import org.springframework.util.function.ThrowingSupplier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -127,6 +128,8 @@ class RangeOwnershipClusterTest {
                     && member.hub().find(key.value()).isPresent());
             assertThat(member.hub().children(Scope.GLOBAL, keys.get(4).value(), 10)).map(ChildRecord::key)
                 .isEqualTo(keys.subList(5, 15));
+            assertThatNullPointerException().isThrownBy(() -> member.hub().children(Scope.GLOBAL, null, 10))
+                .withMessageContaining("pass an empty string for the first page");
             assertThat(member.hub().children(Scope.LOCAL)).isNotEmpty()
                 .allMatch((row) -> member.runs(row.key().value()));
             await().untilAsserted(() -> assertThat(member.hub().children()).hasSize(local.registry().size())

@@ -327,7 +327,7 @@ public class SqlSession {
         }
         return "A child's transaction lost its connection. Unless the database failed, it ended the transaction for being idle for "
                 + limit.duration().toMillis() + " ms (" + limit.property()
-                + "). In that case, wait for other systems outside the transaction, or raise that property.";
+                + "). In that case, wait for other systems outside the transaction, or raise that setting.";
     }
 
     private boolean isConnected() {
