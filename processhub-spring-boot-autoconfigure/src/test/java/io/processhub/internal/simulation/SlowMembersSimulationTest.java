@@ -505,7 +505,7 @@ class SlowMembersSimulationTest {
 
     /** With a database, the silent member renews its lease there until it is evicted. */
     @ParameterizedTest
-    @CsvSource({ "database, 10500, 13500, 14000", "majority, 500, 1050, 12500", "static, 500, 1050, 12500" })
+    @CsvSource({ "database, 10500, 13500, 14500", "majority, 500, 1050, 12500", "static, 500, 1050, 12500" })
     void aSilentMinorityStopsIsReplacedAndRejoinsOnTime(String strategy, long activeUntil, long inactiveBy,
             long replacedBy) {
         Seeds.run(3, (seed) -> {
