@@ -31,6 +31,7 @@ import io.processhub.internal.range.EntityEvents;
 import io.processhub.internal.range.LocalRanges;
 import io.processhub.internal.range.RangeRules;
 import io.processhub.internal.range.RecordDeletions;
+import io.processhub.internal.runtime.SortedRecords;
 import io.processhub.internal.state.Checkpoints;
 import org.jspecify.annotations.Nullable;
 
@@ -90,8 +91,9 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                 locator::isClaimed);
         this.drain = new Drain(setup.hubId(), member.id(), member.view().records(), this.threads, this.runningWork,
                 setup.cluster(), this::isQuiet);
-        this.entityRequests = createEntityRequests(rules, calling.starts());
-        this.registry = new StatusOverlayRegistry(member.id(), member.view().records(), this.threads,
+        SortedRecords sorted = new SortedRecords(member.view().records());
+        this.entityRequests = createEntityRequests(rules, sorted, calling.starts());
+        this.registry = new StatusOverlayRegistry(member.id(), member.view().records(), sorted, this.threads,
                 this.entityRequests, () -> member.gate().isOpen() && member.view().quorum().held());
         this.checkpoints.onWritten(calling.notifications()::written);
         this.calls.deliverTo(this.incoming);
@@ -110,14 +112,15 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                         this.runningWork::track));
     }
 
-    private EntityRequests createEntityRequests(RangeRules rules, EntityStarts starts) {
+    private EntityRequests createEntityRequests(RangeRules rules, SortedRecords sorted, EntityStarts starts) {
         HubView view = this.member.view();
         EntityEvents events = new EntityEvents(this.member.id(), this.setup.listener(), this.setup.cluster());
         Reactivation reactivation = new Reactivation(this.member.background(), this.calls);
         LocalRanges ranges = new LocalRanges(this.threads, rules, this.member.clock(), () -> !view.isRejoining(),
                 events, reactivation, this.member.background());
         return new EntityRequests(this.member.locator(), this.member.requests(), ranges,
-                new EntityDirectory(rules, ranges, this.threads, events, this.setup.cluster()), reactivation, starts);
+                new EntityDirectory(rules, sorted, ranges, this.threads, events, this.setup.cluster()), reactivation,
+                starts);
     }
 
     private boolean isQuiet() {

@@ -25,6 +25,7 @@ import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.range.EntityDirectory;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.SortedRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param upToDate whether the status of local children is being written to the registry
  */
-public record StatusOverlayRegistry(MemberId self, RegistryView view, ChildThreads threads, EntityRequests entities,
-        BooleanSupplier upToDate) implements Hub.Registry {
+public record StatusOverlayRegistry(MemberId self, RegistryView view, SortedRecords sorted, ChildThreads threads,
+        EntityRequests entities, BooleanSupplier upToDate) implements Hub.Registry {
 
     /**
      * Return the record of a child, even a stopped one, or {@code null} if none exists.
@@ -76,7 +77,7 @@ public record StatusOverlayRegistry(MemberId self, RegistryView view, ChildThrea
      */
     public Stream<ChildRecord> recordsAfter(String id, @Nullable String tag) {
         boolean current = this.upToDate.getAsBoolean();
-        return this.view.recordsAfter(id)
+        return this.sorted.after(id)
             .filter((row) -> (tag != null) ? row.spec().tags().contains(tag) : isShown(row))
             .map((row) -> current ? row : overlay(row));
     }

@@ -34,6 +34,7 @@ import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.SortedRecords;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,8 @@ public final class EntityDirectory {
 
     private final RangeRules rules;
 
+    private final SortedRecords records;
+
     private final LocalRanges ranges;
 
     private final ChildThreads threads;
@@ -74,9 +77,10 @@ public final class EntityDirectory {
 
     private final Map<Long, CompletableFuture<EntityMessage.EntityRecords>> pending = new ConcurrentHashMap<>();
 
-    public EntityDirectory(RangeRules rules, LocalRanges ranges, ChildThreads threads, EntityEvents events,
-            Cluster cluster) {
+    public EntityDirectory(RangeRules rules, SortedRecords records, LocalRanges ranges, ChildThreads threads,
+            EntityEvents events, Cluster cluster) {
         this.rules = rules;
+        this.records = records;
         this.ranges = ranges;
         this.threads = threads;
         this.events = events;
@@ -112,8 +116,7 @@ public final class EntityDirectory {
     }
 
     private List<ChildRecord> collect(Predicate<MemberId> members, EntityMessage.EntityFilter filter, boolean strict) {
-        Set<MemberId> holders = this.rules.view()
-            .recordsAfter(EntityRanges.PREFIX)
+        Set<MemberId> holders = this.records.after(EntityRanges.PREFIX)
             .takeWhile((row) -> EntityRanges.isRange(row.key()))
             .flatMap((row) -> row.claims().stream())
             .map(Claim::member)

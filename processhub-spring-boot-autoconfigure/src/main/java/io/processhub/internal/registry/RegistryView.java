@@ -8,12 +8,10 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -54,14 +52,16 @@ public final class RegistryView implements Hub.Registry {
 
     private volatile boolean seenEntities;
 
-    /** The keys by their text. It costs nothing until the records are first listed. */
-    private final NavigableMap<String, ChildKey> order = new ConcurrentSkipListMap<>();
+    private volatile Consumer<ChildKey> keyListener = (_) -> {
+    };
 
-    /** Whether the event loop adds its new keys to the order. */
-    private volatile boolean ordering;
-
-    /** Whether the order also has the earlier keys. Guarded by this view. */
-    private boolean ordered;
+    /**
+     * Set the one listener that the event loop calls after it has added or evicted a
+     * record.
+     */
+    public void onAddedOrEvicted(Consumer<ChildKey> listener) {
+        this.keyListener = listener;
+    }
 
     /**
      * Return a child's record, even if the child has been stopped, or {@code null} if
@@ -141,7 +141,7 @@ public final class RegistryView implements Hub.Registry {
     /** Remove the record of a stopped child, and return it. */
     @Nullable ChildRecord evict(ChildKey key) {
         ChildRecord row = this.rows.remove(key);
-        this.order.remove(key.value());
+        this.keyListener.accept(key);
         return row;
     }
 
@@ -182,8 +182,8 @@ public final class RegistryView implements Hub.Registry {
         ChildRecord before = (old == null || old.isRemoved()) ? null : old;
         ChildRecord after = (row == null || row.isRemoved()) ? null : row;
         this.changes++;
-        if (old == null && row != null && this.ordering) {
-            this.order.put(key.value(), key);
+        if (old == null && row != null) {
+            this.keyListener.accept(key);
         }
         this.digest[bucket(key)] += fingerprint(row) - fingerprint(old);
         this.live += ((after == null) ? 0 : 1) - ((before == null) ? 0 : 1);
@@ -253,24 +253,6 @@ public final class RegistryView implements Hub.Registry {
             .filter((row) -> (member == null || row.claimOf(member) != null) && row.key().value().compareTo(after) > 0))
             .limit(Math.max(0, limit))
             .toList();
-    }
-
-    /**
-     * Return the records after an ID lazily in key order, including those of stopped
-     * children. The first call sorts all keys, so the event loop must not make it.
-     */
-    public Stream<ChildRecord> recordsAfter(String id) {
-        completeOrder();
-        return this.order.tailMap(id, false).values().stream().map(this.rows::get).filter(Objects::nonNull);
-    }
-
-    /** A key that is evicted meanwhile may remain in the order, where readers skip it. */
-    private synchronized void completeOrder() {
-        if (!this.ordered) {
-            this.ordering = true;
-            this.rows.keySet().forEach((key) -> this.order.put(key.value(), key));
-            this.ordered = true;
-        }
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.processhub.internal.registry;
 
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -10,7 +9,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-import com.sun.management.ThreadMXBean;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
@@ -51,43 +49,6 @@ class RegistryViewTest {
         assertThat(keys(this.view.withTag("red"))).containsExactly("a", "c");
         assertThat(keys(this.view.withTag("green"))).containsExactly("b", "c");
         assertThat(this.view.withTag("blue")).isEmpty();
-    }
-
-    @Test
-    void theOrderOfTheRecordsFollowsAdditionsAndEvictions() {
-        this.view.apply(row("d", 1, A));
-        this.view.apply(row("b", 1, A));
-        assertThat(keys(this.view.recordsAfter("").toList())).containsExactly("b", "d");
-
-        this.view.apply(row("c", 1, A));
-        this.view.mirror(ChildKey.of("a"), row("a", 1, A));
-        this.view.apply(stopped(row("b", 1, A)));
-        assertThat(keys(this.view.recordsAfter("").toList())).containsExactly("a", "b", "c", "d");
-        assertThat(keys(this.view.recordsAfter("b").toList())).containsExactly("c", "d");
-        assertThat(keys(this.view.recordsAfter("cc").toList())).containsExactly("d");
-        assertThat(this.view.recordsAfter("d")).isEmpty();
-
-        this.view.evict(ChildKey.of("b"));
-        assertThat(keys(this.view.recordsAfter("a").toList())).containsExactly("c", "d");
-        ChildRecord restarted = row("b", 2, B);
-        this.view.apply(restarted);
-        assertThat(this.view.recordsAfter("a")).hasSize(3).startsWith(restarted);
-    }
-
-    @Test
-    void aPageAfterAnAdditionDoesNotCopyTheRegistry() {
-        int records = 20_000;
-        IntStream.range(0, records).forEach((i) -> this.view.apply(row("child-" + i, 1, A)));
-        assertThat(this.view.recordsAfter("").limit(10)).hasSize(10);
-        this.view.apply(row("a", 1, A));
-        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
-
-        long before = threads.getCurrentThreadAllocatedBytes();
-        List<ChildRecord> page = this.view.recordsAfter("").limit(10).toList();
-        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
-
-        assertThat(keys(page)).hasSize(10).startsWith("a", "child-0");
-        assertThat(allocated).as("less than one reference per record").isLessThan(4L * records);
     }
 
     @Test

@@ -219,8 +219,9 @@ final class SimRanges {
 
     void convert() {
         List<ChildKey> obsolete = this.rules.view()
-            .recordsAfter("")
-            .filter((row) -> !row.isRemoved() && this.rules.mustStop(row))
+            .list(null, "", Integer.MAX_VALUE)
+            .stream()
+            .filter(this.rules::mustStop)
             .map(ChildRecord::key)
             .toList();
         if (!obsolete.isEmpty() && this.node.quorum().held()) {
