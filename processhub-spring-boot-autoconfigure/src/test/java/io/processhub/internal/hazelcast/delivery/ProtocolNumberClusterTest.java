@@ -6,8 +6,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.config.Config;
+import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.EndpointQualifier;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.hazelcast.wire.ProtocolNumber;
 import io.processhub.internal.protocol.Message;
@@ -58,8 +60,14 @@ class ProtocolNumberClusterTest {
             }
 
         });
+        int port = this.members.settings.port() + 2;
         for (int other : List.of(OWN - 1, OWN + 1)) {
-            assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> this.members.start(config(other)))
+            // A repeated rejection would reach the next member at the same address.
+            Config config = config(other);
+            ((ServerSocketEndpointConfig) config.getAdvancedNetworkConfig()
+                .getEndpointConfigs()
+                .get(EndpointQualifier.MEMBER)).setPort(port++);
+            assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> this.members.start(config))
                 .withMessageContaining("ProcessHub protocol");
             assertThat(output).contains("Reason of failure for node join: " + conflict(other, OWN));
         }
