@@ -133,7 +133,7 @@ final class ActiveEntities {
 
     /** Return whether memory must be freed, but no entity can be passivated. */
     private synchronized boolean evict(Instant now, boolean searchIsDue) {
-        this.ending.removeIf((entity) -> Optional.ofNullable(get(entity)).filter(Passivation::isRequested).isEmpty());
+        this.ending.removeIf((entity) -> Optional.ofNullable(get(entity)).filter(Passivation::isEnding).isEmpty());
         // Entities end meanwhile. Reading these first errs toward passivating too few.
         long freed = this.ending.stream().mapToLong(ActiveEntities::footprint).sum();
         int leaving = this.ending.size();

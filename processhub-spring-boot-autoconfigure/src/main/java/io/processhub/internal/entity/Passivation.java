@@ -8,6 +8,7 @@ import io.processhub.internal.chain.Kind;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.ReplyGate;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,15 @@ public final class Passivation {
     /** A closed mailbox is not final: a failed handover opens a new one. */
     boolean isRequested() {
         return this.requested || this.incarnation.mailbox().isClosed();
+    }
+
+    /**
+     * Return whether the entity's memory will be freed soon. A call that has overtaken
+     * the passivation can leave it waiting for a long time, and then cancels it.
+     */
+    boolean isEnding() {
+        ChildMailbox mailbox = this.incarnation.mailbox();
+        return (this.requested && !mailbox.hasWaitingWork()) || mailbox.isClosed();
     }
 
     /** An entity that was activated only for an alarm is idle as soon as that fails. */

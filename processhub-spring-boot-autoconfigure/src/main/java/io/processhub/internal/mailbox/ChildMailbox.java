@@ -375,6 +375,10 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         return !this.running.isEmpty();
     }
 
+    public synchronized boolean hasWaitingWork() {
+        return !this.waiting.isEmpty();
+    }
+
     private boolean hasOpenCalls() {
         return !this.waiting.isEmpty() || this.callee == null || this.callee.hasPromises()
                 || this.owner.work().continues(this.main.key());

@@ -4,9 +4,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.SenderContext;
 import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
 import io.processhub.actuate.HubHealthIndicator;
@@ -70,6 +77,52 @@ class MemoryBudgetClusterTest {
         Notes.holds.values().removeIf((hold) -> hold.complete(true));
         calls.forEach(CompletableFuture::join);
         await().ignoreException(ChildCallException.class).until(() -> note("late").append(1) == 1);
+    }
+
+    @Tag("extended")
+    @Test
+    void aPassivationThatALongCallOvertakesFreesNoRoom() {
+        List<CompletableFuture<Integer>> calls = new CopyOnWriteArrayList<>();
+        IntConsumer hold = (i) -> {
+            calls.add(note("held" + i).hold(""));
+            await().until(() -> Notes.holds.size() == i + 1);
+        };
+        for (int i = 0; i < 2; i++) {
+            note("held" + i).append(8 * SIZE);
+            hold.accept(i);
+        }
+        beforeTheNextPassivationIsQueued(() -> hold.accept(2));
+        note("held2").append(8 * SIZE);
+        await().until(() -> Notes.holds.size() == 3 && calls.size() == 3);
+
+        try {
+            assertRejected(() -> note("late").append(1), ChildCallException.Reason.OVERLOADED);
+        }
+        finally {
+            Notes.holds.values().removeIf((held) -> held.complete(true));
+        }
+        calls.forEach(CompletableFuture::join);
+    }
+
+    private void beforeTheNextPassivationIsQueued(Runnable action) {
+        AtomicBoolean done = new AtomicBoolean();
+        ObservationRegistry registry = this.cluster.members().getFirst().bean(ObservationRegistry.class);
+        registry.observationConfig().observationHandler(new ObservationHandler<>() {
+
+            @Override
+            public boolean supportsContext(Observation.Context context) {
+                return context instanceof SenderContext;
+            }
+
+            @Override
+            public void onStart(Observation.Context context) {
+                if (context.getAllKeyValues().stream().anyMatch((tag) -> tag.getValue().equals("passivation"))
+                        && !done.getAndSet(true)) {
+                    action.run();
+                }
+            }
+
+        });
     }
 
     @Tag("extended")
