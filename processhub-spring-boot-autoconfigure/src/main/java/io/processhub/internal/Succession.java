@@ -43,7 +43,7 @@ public final class Succession {
                 taking.add(member);
             }
         }
-        return taking;
+        return List.copyOf(taking);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.processhub.benchmarks.cluster;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,7 +109,7 @@ record SqlBenchmark(BenchCluster cluster, Postgres database, Options options, Re
             })
                 .forEach((system, rates) -> results.put(system, new Result(Slices.mean(rates),
                         cpu.getOrDefault(system, 0.0) / calls.getOrDefault(system, 0.0))));
-            return results;
+            return Collections.unmodifiableMap(results);
         }
         catch (IllegalStateException ex) {
             this.report.fail(row, ex);

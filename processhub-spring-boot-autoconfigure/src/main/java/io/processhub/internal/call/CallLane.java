@@ -2,6 +2,7 @@ package io.processhub.internal.call;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -301,7 +302,7 @@ final class CallLane {
             .mapToLong((call) -> call.deadline() - now)
             .min()
             .orElse(0);
-        return expired;
+        return Collections.unmodifiableMap(expired);
     }
 
     /**

@@ -37,7 +37,7 @@ record RecordChange(ChildRecord before, ChildRecord after, MembershipView member
         for (int i = 0; i < Math.min(left.size(), come.size()); i++) {
             moves.add(move(left.get(i).member(), come.get(i), false));
         }
-        return moves;
+        return List.copyOf(moves);
     }
 
     /** Return the claims whose holders have no claim in the other record. */

@@ -86,7 +86,10 @@ public final class KeyAdmission {
      */
     public StateJournal.Admission admit(StateJournal.KeyedCall call, Instant now) {
         StateRow row = this.state.row();
-        while (row != null) {
+        if (row == null) {
+            return this.state.read((current) -> current.admit(call, null, now));
+        }
+        while (true) {
             KeyLookup lookup = takeOrLookUp(row, idsOf(call.hash(), call.receipt().identity()));
             Receipt stored = await(lookup);
             StateJournal.Admission admission = this.state.<StateJournal
@@ -101,7 +104,6 @@ public final class KeyAdmission {
             // A key has left the journal before the query could see it.
             this.state.confirm();
         }
-        return this.state.read((current) -> current.admit(call, null, now));
     }
 
     private @Nullable Receipt await(KeyLookup lookup) {
