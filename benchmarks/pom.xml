@@ -17,8 +17,8 @@
     <!-- The systems that ProcessHub is compared with. -->
     <pekko.version>1.7.0</pekko.version>
     <pekko-jdbc.version>1.1.1</pekko-jdbc.version>
-    <ignite.version>2.18.0</ignite.version>
-    <db-scheduler.version>16.7.1</db-scheduler.version>
+    <ignite.version>2.19.0</ignite.version>
+    <db-scheduler.version>16.12.0</db-scheduler.version>
     <!-- The benchmark and its options; see ./run. -->
     <benchmarks.arguments>help</benchmarks.arguments>
     <maven.install.skip>true</maven.install.skip>
@@ -109,7 +109,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <phase>package</phase>

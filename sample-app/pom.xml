@@ -34,7 +34,7 @@
     <dependency>
       <groupId>de.siegmar</groupId>
       <artifactId>fastcsv</artifactId>
-      <version>4.4.0</version>
+      <version>4.4.1</version>
     </dependency>
     <!-- For the discovery profile: finding members through a service registry, and routing requests to a monitor's member. -->
     <dependency>
