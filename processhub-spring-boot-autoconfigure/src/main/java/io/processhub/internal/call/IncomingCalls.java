@@ -90,6 +90,11 @@ public final class IncomingCalls {
             return false;
         }
 
+        /** Return whether the memory budget currently prevents an entity's activation. */
+        default boolean lacksRoomFor(ChildKey key) {
+            return false;
+        }
+
         /** Queue an entity's activation, and report whether its range has accepted it. */
         default CompletionStage<Boolean> activateLater(ChildKey entity) {
             return CompletableFuture.completedFuture(false);
@@ -233,6 +238,9 @@ public final class IncomingCalls {
     }
 
     private String reason(ChildKey key) {
+        if (this.mailboxes.lacksRoomFor(key)) {
+            return "the entity's activation is waiting for room in processhub.max-state-memory on " + this.self;
+        }
         ChildRecord row = this.records.apply(key);
         Claim claim = (row == null) ? null : row.claimOf(this.self);
         if (claim == null) {

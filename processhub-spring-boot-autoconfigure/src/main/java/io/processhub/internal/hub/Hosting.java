@@ -141,6 +141,12 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
     }
 
     @Override
+    public boolean lacksRoomFor(ChildKey key) {
+        return this.member.locator().isInRange(key) && this.member.locator().isResponsibleFor(key)
+                && !this.checkpoints.memory().hasRoom(this.threads.keysInRanges().size());
+    }
+
+    @Override
     public boolean wasDeleted(ChildKey entity) {
         return ranges().wasDeleted(entity);
     }

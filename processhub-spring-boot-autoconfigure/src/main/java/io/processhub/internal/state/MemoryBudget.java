@@ -149,7 +149,8 @@ public final class MemoryBudget {
 
     /** Return why an activation is rejected, or {@code null} if it fits or soon will. */
     public @Nullable String rejectActivation() {
-        return (this.blockedRuns.get() == BLOCKED_RUNS && !hasRoom(0)) ? reject("Entities that cannot be passivated")
+        return (this.blockedRuns.get() == BLOCKED_RUNS && !hasRoom(0))
+                ? reject("Entities that cannot be passivated", "add heap or members, or shorten the entities' calls")
                 : null;
     }
 
@@ -157,12 +158,13 @@ public final class MemoryBudget {
      * Return why the maps cannot take a new or larger state, or {@code null} if they can.
      */
     @Nullable String rejectInMaps(boolean isNew) {
-        return (inMaps() >= part(isNew ? NEW_STATES : GROWTH)) ? reject("States in the members' memory") : null;
+        return (inMaps() >= part(isNew ? NEW_STATES : GROWTH)) ? reject("States in the members' memory",
+                "add heap or members, delete states, or store them in a database") : null;
     }
 
-    private String reject(String occupant) {
+    private String reject(String occupant, String remedy) {
         String text = occupant + " have used up their part of processhub.max-state-memory (" + (this.limit >> 10)
-                + " KB). Retry later. If this lasts, add heap or members, delete states, or store them in a database.";
+                + " KB). Retry later. If this lasts, " + remedy + ".";
         this.rejection.record(text);
         return text;
     }

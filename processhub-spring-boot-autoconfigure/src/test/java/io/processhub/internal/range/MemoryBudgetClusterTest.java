@@ -74,6 +74,7 @@ class MemoryBudgetClusterTest {
             await().until(() -> Notes.holds.size() == calls.size());
         }
         assertRejected(() -> note("late").append(1), ChildCallException.Reason.OVERLOADED);
+        assertThat(this.local.memory().problem()).doesNotContain("delete states", "database");
         Notes.holds.values().removeIf((hold) -> hold.complete(true));
         calls.forEach(CompletableFuture::join);
         await().ignoreException(ChildCallException.class).until(() -> note("late").append(1) == 1);
@@ -102,6 +103,22 @@ class MemoryBudgetClusterTest {
             Notes.holds.values().removeIf((held) -> held.complete(true));
         }
         calls.forEach(CompletableFuture::join);
+    }
+
+    @Tag("extended")
+    @Test
+    void aCallThatTimesOutWhileItWaitsForRoomNamesTheBudget() {
+        CompletableFuture<Boolean> passivation = new CompletableFuture<>();
+        beforeTheNextPassivationIsQueued(passivation::join);
+        Notes.Text late = this.cluster.hub()
+            .entity(Notes.NoteApi.class, "late", CallOptions.defaults().withTimeout(Duration.ofSeconds(1)));
+        try {
+            IntStream.range(0, 3).forEach((i) -> note(i).append(8 * SIZE));
+            assertRejected(late::length, ChildCallException.Reason.TIMED_OUT);
+        }
+        finally {
+            passivation.complete(true);
+        }
     }
 
     private void beforeTheNextPassivationIsQueued(Runnable action) {
