@@ -60,11 +60,12 @@ public final class Passivation {
 
     /**
      * Return whether the entity's memory will be freed soon. A call that has overtaken
-     * the passivation can leave it waiting for a long time, and then cancels it.
+     * the passivation, or an event that waits for a connection, can delay it
+     * indefinitely.
      */
     boolean isEnding() {
         ChildMailbox mailbox = this.incarnation.mailbox();
-        return (this.requested && !mailbox.hasWaitingWork()) || mailbox.isClosed();
+        return (this.requested && !mailbox.hasBlockedWork()) || mailbox.isClosed();
     }
 
     /** An entity that was activated only for an alarm is idle as soon as that fails. */

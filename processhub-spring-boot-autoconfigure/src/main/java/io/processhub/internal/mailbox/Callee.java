@@ -97,6 +97,11 @@ public final class Callee {
         return this.deferred;
     }
 
+    boolean hasDeferredTasks() {
+        DeferredTasks tasks = this.deferred;
+        return tasks != null && !tasks.isEmpty();
+    }
+
     /**
      * Queue a task behind those that wait for a connection, and return whether any do.
      */

@@ -375,8 +375,13 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         return !this.running.isEmpty();
     }
 
-    public synchronized boolean hasWaitingWork() {
-        return !this.waiting.isEmpty();
+    /**
+     * Return whether work waits for other work or for a connection. Work that only a move
+     * holds back does not count.
+     */
+    public synchronized boolean hasBlockedWork() {
+        return (!this.waiting.isEmpty() && !this.running.isEmpty())
+                || (this.callee != null && this.callee.hasDeferredTasks());
     }
 
     private boolean hasOpenCalls() {

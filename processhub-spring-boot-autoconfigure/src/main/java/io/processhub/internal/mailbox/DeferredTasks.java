@@ -38,6 +38,10 @@ final class DeferredTasks {
         this.mailbox = mailbox;
     }
 
+    synchronized boolean isEmpty() {
+        return this.tasks.isEmpty();
+    }
+
     /** Queue a task if an earlier one waits, and return whether one does. */
     boolean queueBehindOthers(LocalTask task) {
         synchronized (this) {
