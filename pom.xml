@@ -360,8 +360,8 @@
     <profile>
       <id>boot-4.1</id>
       <properties>
-        <spring-boot.version>4.1.4</spring-boot.version>
-        <spring-cloud.version>2025.1.6</spring-cloud.version>
+        <spring-boot.version>4.1.3</spring-boot.version>
+        <spring-cloud.version>2025.1.5</spring-cloud.version>
       </properties>
       <build>
         <plugins>

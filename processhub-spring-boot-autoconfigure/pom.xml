@@ -353,7 +353,7 @@
         </executions>
       </plugin>
       <!-- Compiles a few Kotlin test classes. Declared first, because the Java tests use them. The version is the one that Spring Boot
-           manages; the manual's Gradle application tests the latest. -->
+           manages. -->
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-maven-plugin</artifactId>
