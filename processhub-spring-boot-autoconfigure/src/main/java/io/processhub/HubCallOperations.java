@@ -274,8 +274,7 @@ public interface HubCallOperations {
      * any case, the future can complete before the entity's last callbacks have run.
      * <p>
      * In a writing Spring transaction, the deletion of another entity begins after the
-     * commit, and a rollback cancels the future. Waiting for the future within that
-     * transaction throws an {@link IllegalStateException}.
+     * commit, as a {@linkplain HubChildOperations#stopAll stop} does.
      * <p>
      * Under {@code divergence}, an entity that works without being called can run on both
      * sides of a network partition. If it has a state, a deletion on one side also ends
@@ -316,9 +315,8 @@ public interface HubCallOperations {
      * and from it in every status, and the pauses that it has set. For a group, it is the
      * messages and pauses. The states of other children are not searched.
      * <p>
-     * In a writing Spring transaction, the erasure begins after the commit, and a
-     * rollback cancels the future. Waiting for the future within that transaction throws
-     * an {@link IllegalStateException}.
+     * In a writing Spring transaction, the erasure begins after the commit, as a
+     * {@linkplain HubChildOperations#stopAll stop} does.
      * <p>
      * A worker (a member that can run children) erases in batches, until it finds nothing
      * more. Running work of a selected entity is interrupted if it does not end within

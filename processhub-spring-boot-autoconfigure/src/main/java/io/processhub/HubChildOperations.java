@@ -154,8 +154,13 @@ public interface HubChildOperations {
      * restart or move that is in progress.
      * <p>
      * In a writing Spring transaction, the stop begins after the commit, and a rollback
-     * cancels the future. Waiting for the future within that transaction throws an
-     * {@link IllegalStateException}.
+     * cancels the future. The future fails if the outcome of the commit is unknown. It
+     * also fails if the transaction is still open after the timeout, but the stop then
+     * still follows the commit. A reactive transaction rejects the stop.
+     * <p>
+     * Within the transaction, a later call, message or immediate start for that child
+     * throws an {@link IllegalStateException}, and so does a stop after a message that is
+     * due. After the commit, the thread's operations on that child wait for the stop.
      * <p>
      * With the {@code jdbc} store, no instance of a child can commit its {@link State},
      * or SQL in a transaction with it, after the stop is acknowledged. With a custom

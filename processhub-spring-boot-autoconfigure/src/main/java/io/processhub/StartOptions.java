@@ -168,8 +168,8 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
     /**
      * Return a copy of these options that specifies whether the start waits for the
      * current Spring transaction, if there is one. If so, the children start after the
-     * commit. After a rollback, they do not start and the future is canceled. Do not wait
-     * for the future inside the transaction.
+     * commit. After a rollback, they do not start and the future is canceled. The future
+     * times out if the transaction stays open, so wait for it afterward.
      * @param afterCommit {@code true} to start the children after the commit
      * @return the modified copy
      */

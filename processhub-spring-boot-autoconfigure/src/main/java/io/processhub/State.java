@@ -20,8 +20,13 @@ import java.util.function.UnaryOperator;
  *
  * <h2>Failed methods</h2>
  * <p>
- * A method without {@code @Transactional} can fail after one of its transactions has
- * committed. Unless that transaction was read-only, the hub does not repeat the method:
+ * A method without {@code @Transactional} must not change the state outside a writing
+ * transaction that commits without it. The commit or the change fails, whichever is
+ * later. {@code @Transactional(propagation = REQUIRES_NEW)} declares that a transaction
+ * is meant to be separate; Spring does not report the propagation of a template.
+ * <p>
+ * Such a method can also fail after one of its transactions has committed. Unless that
+ * transaction was read-only, the hub does not repeat the method:
  * <ul>
  * <li>A message becomes a dead letter, unless it is postponed.</li>
  * <li>A call that repeats the idempotency key gets the same failure, or {@code TIMED_OUT}
@@ -87,9 +92,6 @@ import java.util.function.UnaryOperator;
  * "the call failed after a commit". A business exception keeps its type if that commit
  * was independent, contained only SQL, or preceded an asynchronous result. It then has
  * the {@code ChildCallException} as a suppressed exception.
- * <p>
- * Unlike a {@code State}, a {@link Handover} cannot join a transaction. If it calls
- * {@code save} within one, the hub logs one warning.
  *
  * <h2>Kotlin coroutines</h2>
  * <p>

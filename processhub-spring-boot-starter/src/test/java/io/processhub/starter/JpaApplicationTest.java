@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -15,20 +16,30 @@ import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.internal.test.FreePorts;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
+import io.processhub.test.ClusterTestKit;
+import io.processhub.test.TestMember;
+import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
+import jakarta.persistence.PostPersist;
+import jakarta.persistence.Version;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.transaction.annotation.Transactional;
@@ -97,6 +108,83 @@ class JpaApplicationTest {
             });
         });
         await().until(() -> hub.entities(Visits.class, Long.class).find("1").orElse(0L) == 2);
+    }
+
+    /** Unlike H2's driver, PostgreSQL's rejects a commit in auto-commit mode. */
+    @Tag("long")
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void messageFromAJpaCallbackCommitsWithoutAnError(CapturedOutput log) {
+        try (TestDatabase database = TestDatabase.postgres();
+                ClusterTestKit cluster = TestApplications.kit(Shop.class)
+                    .properties("spring.datasource.url=" + database.url(), "spring.autoconfigure.exclude=",
+                            "spring.jpa.hibernate.ddl-auto=create", "eureka.client.enabled=false",
+                            "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always")
+                    .start(1)) {
+            TestMember member = cluster.members().getFirst();
+            Basket basket = new Basket("announced");
+            basket.onPersist = () -> member.hub().send(Visits.class, "1", Visits::add);
+            member.bean(TransactionTemplate.class)
+                .executeWithoutResult((_) -> member.bean(EntityManager.class).persist(basket));
+            await().until(() -> member.hub().entities(Visits.class, Long.class).find("1").orElse(0L) == 1);
+            assertThat(log.getAll()).doesNotContain("Cannot commit");
+        }
+    }
+
+    @Entity(name = "Basket")
+    public static class Basket {
+
+        @Id
+        public String id = "";
+
+        @Version
+        public long version;
+
+        public boolean paid;
+
+        @ElementCollection
+        public List<String> items = new ArrayList<>();
+
+        transient Runnable onPersist = () -> {
+        };
+
+        Basket() {
+        }
+
+        Basket(String id) {
+            this.id = id;
+        }
+
+        @PostPersist
+        void persisted() {
+            this.onPersist.run();
+        }
+
+    }
+
+    interface Baskets {
+
+        Basket checkOut(String id);
+
+    }
+
+    @HubProcess(value = "baskets", idleTimeout = "10m")
+    static class Till implements Baskets {
+
+        private final EntityManager entities;
+
+        Till(EntityManager entities) {
+            this.entities = entities;
+        }
+
+        @Override
+        @Transactional
+        public Basket checkOut(String id) {
+            Basket basket = this.entities.find(Basket.class, id);
+            basket.paid = true;
+            return basket;
+        }
+
     }
 
     interface Visits {
@@ -205,7 +293,7 @@ class JpaApplicationTest {
 
     @SpringBootConfiguration
     @EnableAutoConfiguration
-    @Import({ Wallet.class, VisitCounter.class, Checkout.class })
+    @Import({ Wallet.class, VisitCounter.class, Till.class, Checkout.class })
     static class Shop {
 
     }

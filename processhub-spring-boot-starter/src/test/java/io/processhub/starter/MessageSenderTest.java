@@ -156,6 +156,9 @@ class MessageSenderTest {
                     .doOnNext(this::send))) {
             assertThatThrownBy(transaction.transactional(work)::block).hasMessageContaining("reactive transaction");
         }
+        assertThatThrownBy(transaction
+            .transactional(Mono.fromCallable(() -> context.getBean(ProcessHubTemplate.class).stop("any")))::block)
+            .hasMessageContaining("reactive transaction");
         Disposable unrelated = transaction.transactional(Mono.never()).subscribe();
         transaction.transactional(Mono.just("after"))
             .publishOn(Schedulers.boundedElastic())

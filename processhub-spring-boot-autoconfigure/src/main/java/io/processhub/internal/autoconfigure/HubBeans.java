@@ -186,7 +186,8 @@ public final class HubBeans {
         shared(DatabaseMembership.class);
         DurableDatabase database = DurableDatabase.prepare(this.properties.durability(), this.properties.hubId(),
                 this.application.databases(), this.factory);
-        if (!this.properties.cluster().callOnly() && !DerivedDefaults.isTest(environment()) && database.isShared()) {
+        if (this.properties.enabled() && !this.properties.cluster().callOnly() && !DerivedDefaults.isTest(environment())
+                && database.isShared()) {
             requireOwnership(database);
         }
         return database;

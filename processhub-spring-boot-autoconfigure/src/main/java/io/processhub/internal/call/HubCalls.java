@@ -37,7 +37,6 @@ import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.time.Time;
-import io.processhub.internal.transaction.AfterCommit;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
@@ -304,7 +303,6 @@ public final class HubCalls implements ChildClient.Caller {
             @Nullable Object[] args, Duration timeout, boolean near, @Nullable MemberId replica,
             @Nullable String idempotencyKey, Consumer<OutgoingCall> way) {
         UnitOfWork.requireCommitted();
-        AfterCommit.requireNotDeleted(this.hubId, key);
         try {
             IncomingArguments copied = (method == MERGE)
                     ? IncomingArguments.ofState(args, method.parameters(), this.json)

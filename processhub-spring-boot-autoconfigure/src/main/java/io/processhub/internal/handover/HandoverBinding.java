@@ -1,7 +1,6 @@
 package io.processhub.internal.handover;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildStateException;
 import io.processhub.Handover;
@@ -15,7 +14,7 @@ import io.processhub.internal.state.StateOffers;
 import io.processhub.internal.state.StateOwner;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.time.Time;
-import io.processhub.internal.transaction.AfterCommit;
+import io.processhub.internal.transaction.OperationOrder;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -75,10 +74,7 @@ public final class HandoverBinding extends AlarmBinding {
      */
     public void checkpoint(Object value) {
         byte[] bytes = encode(value, false);
-        var _ = AfterCommit.runIfWriting(() -> "save a checkpoint of " + key(), () -> {
-            writeCheckpoint(bytes);
-            return CompletableFuture.allOf();
-        });
+        new OperationOrder(child().hubId()).checkpoint(key(), () -> writeCheckpoint(bytes));
     }
 
     private void writeCheckpoint(byte[] bytes) {

@@ -30,7 +30,6 @@ import io.processhub.internal.query.TypedEntities;
 import io.processhub.internal.runtime.EventLoops;
 import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.runtime.Suggestion;
-import io.processhub.internal.transaction.AfterCommit;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
@@ -56,12 +55,14 @@ record CallProxies(LocalHub hub, ChildTypes types, boolean acceptsKeys) implemen
     @Override
     public <R extends @Nullable Object> CompletableFuture<R> ask(ChildKey key, Object message, Class<R> reply,
             Duration timeout) {
+        this.hub.order().awaitTurn(key, timeout);
         return this.hub.run().calls().ask(key, message, reply, timeout);
     }
 
     @Override
     public <R extends @Nullable Object> Map<MemberId, CompletableFuture<R>> askAll(ChildKey key, Object message,
             Class<R> reply, Duration timeout) {
+        this.hub.order().awaitTurn(key, timeout);
         return this.hub.run().calls().askAll(key, message, reply, timeout);
     }
 
@@ -73,9 +74,10 @@ record CallProxies(LocalHub hub, ChildTypes types, boolean acceptsKeys) implemen
 
     @Override
     public <T> T clientWithOptions(Class<T> api, ChildKey key, CallOptions options) {
-        return ChildClient.of(api, key, options,
-                (child, method, args, timeout) -> call(child, method, args, timeout, options.idempotencyKey()),
-                this.types.json());
+        return ChildClient.of(api, key, options, (child, method, args, timeout) -> {
+            this.hub.order().awaitTurn(child, timeout);
+            return call(child, method, args, timeout, options.idempotencyKey());
+        }, this.types.json());
     }
 
     @Override
@@ -123,12 +125,11 @@ record CallProxies(LocalHub hub, ChildTypes types, boolean acceptsKeys) implemen
         if (UnitOfWork.deleteWithCurrent(this.hub.id(), key)) {
             return CompletableFuture.allOf();
         }
-        return AfterCommit
-            .delete(() -> "delete " + key, this.hub.id(), key::equals,
-                    () -> call(key, DELETE, new Object[0],
-                            Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT), null)
-                        .thenAccept((_) -> {
-                        }));
+        Duration timeout = Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT);
+        return this.hub.order()
+            .remove("delete", List.of(key), timeout,
+                    () -> call(key, DELETE, new Object[0], timeout, null).thenAccept((_) -> {
+                    }));
     }
 
     @Override

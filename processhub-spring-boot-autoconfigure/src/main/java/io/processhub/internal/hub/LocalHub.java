@@ -64,7 +64,7 @@ import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.internal.state.MemoryBudget;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.HubStores;
-import io.processhub.internal.transaction.AfterCommit;
+import io.processhub.internal.transaction.OperationOrder;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.QuorumGuard;
 import io.processhub.runtime.StoredState;
@@ -238,6 +238,10 @@ public final class LocalHub implements Hub {
         return this.hubId;
     }
 
+    OperationOrder order() {
+        return new OperationOrder(this.hubId);
+    }
+
     /** Set the lifecycle that starts and stops this hub and its sources. */
     void setLifecycle(HubLifecycle lifecycle) {
         this.lifecycle = lifecycle;
@@ -292,8 +296,8 @@ public final class LocalHub implements Hub {
     public CompletableFuture<StopResult> stop(List<ChildKey> keys) {
         EntityRequests requests = this.run.hosting().entityRequests();
         requests.locator().gate().requireChanges();
-        return AfterCommit.delete(() -> "stop " + keys, this.hubId, Set.copyOf(keys)::contains,
-                () -> guard(requests.stop(keys), keys::contains, "stop()"));
+        return guard(order().remove("stop", keys, Requests.TIMEOUT, () -> requests.stop(keys)), keys::contains,
+                "stop()");
     }
 
     @Override
@@ -525,8 +529,9 @@ public final class LocalHub implements Hub {
         erasures.requireNotSelected(selector);
         ErasureScope scope = new ErasureScope(selector);
         Predicate<ChildKey> erased = (key) -> scope.hasEntity(key.value());
-        return AfterCommit.delete(() -> "erase " + selector, this.hubId, erased,
-                () -> guard(erasures.erase(selector), erased, "erase()"));
+        return guard(order().erase(selector,
+                (key, message) -> (message != null) ? scope.concerns(message) : erased.test(key),
+                () -> erasures.erase(selector)), erased, "erase()");
     }
 
     /** Count what an erasure would remove. */

@@ -20,10 +20,8 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.ChildStartException;
 import io.processhub.Claim;
-import io.processhub.HubNotRunningException;
 import io.processhub.Json;
 import io.processhub.MemberId;
-import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
 import io.processhub.StartOptions;
 import io.processhub.StartResult;
@@ -37,14 +35,14 @@ import io.processhub.internal.protocol.ReservedMetadata;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.store.HubStores;
-import io.processhub.internal.transaction.AfterCommit;
+import io.processhub.internal.transaction.OperationOrder;
 import io.processhub.internal.type.ChildTypes;
 import org.slf4j.Logger;
 
 /** Validates the application's requests and posts them to the hub's loop. Thread-safe. */
 final class Requests {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * The timeout for activating an entity. It is short, so that a lost request can be
@@ -125,35 +123,17 @@ final class Requests {
 
     CompletableFuture<StartResult> start(List<ChildSpec> specs, List<ChildError> errors, StartOptions options) {
         this.gate.requireChanges();
-        specs.forEach((spec) -> AfterCommit.requireNotDeleted(this.hubId, spec.key()));
-        OperatorCommandRouter.logOperatorRequest(this.hubId, "start " + specs.stream().map(ChildSpec::key).toList());
+        List<ChildKey> keys = specs.stream().map(ChildSpec::key).toList();
+        OperatorCommandRouter.logOperatorRequest(this.hubId, "start " + keys);
         List<ChildError> found = new ArrayList<>(errors);
         List<ChildSpec> encoded = encode(specs, found);
-        return options.afterCommit() ? AfterCommit.run(() -> startLater(encoded, found, options))
-                : startNow(encoded, found, options);
-    }
-
-    /**
-     * Start children after the transaction has committed. A rejection is also logged,
-     * because the caller may ignore the future.
-     */
-    private CompletableFuture<StartResult> startLater(List<ChildSpec> specs, List<ChildError> errors,
-            StartOptions options) {
-        try {
-            this.gate.requireChanges();
-            return startNow(specs, errors, options);
-        }
-        catch (HubNotRunningException | NoQuorumException ex) {
-            if (options.logFailures()) {
-                log.warn("Hub {}: Failed to start {} after the commit: {}", this.hubId,
-                        specs.stream().map(ChildSpec::key).toList(), ex.getMessage());
-            }
-            throw ex;
-        }
+        return new OperationOrder(this.hubId).start(keys, options.afterCommit(), options.timeout(),
+                () -> startNow(encoded, found, options));
     }
 
     private CompletableFuture<StartResult> startNow(List<ChildSpec> encoded, List<ChildError> found,
             StartOptions options) {
+        this.gate.requireChanges();
         var call = this.starts.begin();
         this.loop.accept(new CoordinatorInput.Start(call.number(), encoded, found, options.checkExisting(),
                 options.timeout(), options.awaitBuilt(), false, isDurable(encoded)));

@@ -12,6 +12,7 @@ import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.transaction.ThreadTransactions;
 import io.processhub.internal.transaction.TransactionParticipant;
+import io.processhub.internal.transaction.TransactionScope;
 import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
 
@@ -59,9 +60,12 @@ final class CallerTransaction implements TransactionSynchronization {
             UnitOfWork.committedOnThisThread();
             return;
         }
-        CallerTransaction transaction = current(commits, connections);
+        CallerTransaction transaction = TransactionSynchronizationManager.isSynchronizationActive()
+                ? TransactionScope.current()
+                    .attribute(commits, CallerTransaction.class, () -> join(commits, connections))
+                : join(commits, connections);
         transaction.shared.add(change);
-        transaction.late = true;
+        transaction.late = !ThreadTransactions.isTracked();
         transaction.withdrawals.addFor(change);
         if (change instanceof MessageChange.Send(StoredMessage message) && message.dueAt() <= message.sentAt()
                 && transaction.notices.size() < MAX_NOTIFIED.get()) {
@@ -97,14 +101,7 @@ final class CallerTransaction implements TransactionSynchronization {
         }
     }
 
-    private static CallerTransaction current(MessageCommits commits, List<ConnectionHolder> connections) {
-        boolean synchronizes = TransactionSynchronizationManager.isSynchronizationActive();
-        for (TransactionSynchronization known : synchronizes ? TransactionSynchronizationManager.getSynchronizations()
-                : List.<TransactionSynchronization>of()) {
-            if (known instanceof CallerTransaction joined && joined.commits == commits) {
-                return joined;
-            }
-        }
+    private static CallerTransaction join(MessageCommits commits, List<ConnectionHolder> connections) {
         boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
         // Of several connections, the one that an untracked transaction commits is
         // unknown.
@@ -112,7 +109,7 @@ final class CallerTransaction implements TransactionSynchronization {
                 ? commits.requireDatabase().join(connections.getFirst().getConnection()) : null;
         if (shared != null) {
             CallerTransaction joined = new CallerTransaction(commits, shared);
-            if (synchronizes) {
+            if (TransactionSynchronizationManager.isSynchronizationActive()) {
                 TransactionSynchronizationManager.registerSynchronization(joined);
             }
             return joined;

@@ -223,7 +223,7 @@ final class MessageAttempts {
             finally {
                 // If the query fails, nothing else reports this dead letter.
                 if (!removed) {
-                    reportGivingUp(message, outcome.cause(), false);
+                    reportGivingUp(message, outcome, false);
                 }
             }
             if (!removed) {
@@ -231,25 +231,25 @@ final class MessageAttempts {
             }
         }
         else {
-            bury(message.withNote(note), outcome.cause());
+            bury(message.withNote(note), outcome);
         }
     }
 
-    private void bury(StoredMessage message, String cause) {
+    private void bury(StoredMessage message, Outcome outcome) {
         if (!isWanted(message)) {
             return;
         }
         boolean compensated = message.compensation() != null;
-        List<MessageChange> changes = new ArrayList<>(DeliveryRules.bury(message, cause, now()));
+        List<MessageChange> changes = new ArrayList<>(DeliveryRules.bury(message, outcome.cause(), now()));
         if (compensated) {
             changes.addFirst(new MessageChange.Require(message));
         }
         if (this.commits.commit(changes)) {
-            reportGivingUp(message, cause, compensated);
+            reportGivingUp(message, outcome, compensated);
         }
         else if (compensated) {
             // An erasure may have removed only the compensation.
-            bury(message.withoutCompensation(), cause);
+            bury(message.withoutCompensation(), outcome);
         }
     }
 
@@ -271,20 +271,24 @@ final class MessageAttempts {
         this.suspected = lost.stream().map(StoredMessage::id).collect(Collectors.toSet());
         if (!confirmed.isEmpty()) {
             for (StoredMessage dead : this.inboxes.store().confirmDead(confirmed)) {
-                reportGivingUp(dead.as(StoredMessage.Status.PENDING, dead.attempts() - 1, null), LOST.text(), false);
+                reportGivingUp(dead.as(StoredMessage.Status.PENDING, dead.attempts() - 1, null),
+                        new Outcome(Verdict.ABANDONED, LOST.text()), false);
             }
         }
     }
 
-    private void reportGivingUp(StoredMessage message, String cause, boolean compensated) {
+    private void reportGivingUp(StoredMessage message, Outcome outcome, boolean compensated) {
+        String cause = outcome.cause();
         count(compensated ? MessageEvent.COMPENSATED : MessageEvent.DEAD).increment();
         String format = compensated
                 ? "The hub has given up a message to child {}, and has sent its onFailure message: {}"
                 : "A message to child {} has become a dead letter. Retry or discard it in the dashboard or at the processhub endpoint: {}";
-        if (this.givenUp.admit(message.receiver())) {
+        // The sender has provided for a business exception.
+        boolean expected = compensated && outcome.verdict() == Verdict.REFUSED;
+        if (!expected && this.givenUp.admit(message.receiver())) {
             log.warn(format, message.receiver(), cause);
         }
-        else {
+        else if (!expected) {
             warn(format, "received messages that have " + (compensated ? "been compensated" : "become dead letters"),
                     message.receiver(), cause);
         }

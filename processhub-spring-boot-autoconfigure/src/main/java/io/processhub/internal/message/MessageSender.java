@@ -21,6 +21,7 @@ import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StateRow;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.transaction.CallTransaction;
+import io.processhub.internal.transaction.OperationOrder;
 import io.processhub.internal.transaction.ReactiveTransactions;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
@@ -56,7 +57,10 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
             .encode(message, sender, this.settings.entities().clock().instant(), (call) -> context(call, sender));
         requireEncodable(stored);
         requireRoom(stored);
-        add(new MessageChange.Send(this.commits.assignLane(stored, message.group(), message.priority())));
+        // A child's removal deletes its messages to itself.
+        new OperationOrder(this.hubId).send(stored,
+                stored.dueAt() <= stored.sentAt() && !stored.receiver().equals(ChildIdentity.currentKey()), () -> add(
+                        new MessageChange.Send(this.commits.assignLane(stored, message.group(), message.priority()))));
         return stored.id();
     }
 

@@ -68,15 +68,24 @@ public final class TransactionFence {
      */
     public void beforeCommit(SharedTransaction transaction) {
         long stored = awaitEpoch();
-        if (this.owner.holdsClaim()) {
-            if (stored == this.claim.epoch() && transaction.lock(this.row.key(), this.row.ownedUnder(stored, 0))) {
-                return;
-            }
+        requireLease();
+        if (stored != this.claim.epoch() || !transaction.lock(this.row.key(), this.row.ownedUnder(stored, 0))) {
             this.owner.fence();
             this.checkpoints.fenced(this.claim, stored);
             this.restart.accept(stored);
+            throw rejection();
         }
-        throw new ChildStateException(this.claim.key(),
+    }
+
+    /** This is the only check of a transaction that cannot lock the row. */
+    public void requireLease() {
+        if (!this.owner.holdsClaim()) {
+            throw rejection();
+        }
+    }
+
+    private ChildStateException rejection() {
+        return new ChildStateException(this.claim.key(),
                 "the transaction was rolled back, because this instance has been replaced or has lost its lease", null);
     }
 

@@ -42,6 +42,9 @@ public interface TransactionalStore {
 
     Duration keyRetention();
 
+    /** Return whether an exception reports that a database has no disk space left. */
+    boolean isDiskFull(Throwable failure);
+
     /** Return the keys that are stored and have not expired. */
     Map<KeyId, StateEnvelope.Receipt> findKeys(Collection<KeyId> keys);
 
@@ -141,8 +144,9 @@ public interface TransactionalStore {
         void keepAliveWhile(BooleanSupplier condition);
 
         /**
-         * Lock a row until the transaction ends, and return whether it meets the
-         * condition. If it does not, the transaction must be rolled back.
+         * Keep a row from changing until the transaction ends, and return whether it
+         * meets the condition. If it does not, the transaction must be rolled back.
+         * Several transactions can hold this lock, and one that cannot write needs none.
          */
         boolean lock(ChildKey row, ConditionalEntityStore.Expected expected);
 

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <li>An application transaction (a <em>scope</em>) commits the pending changes if the
  * method changed something or returned within it. A change is rejected within a scope
  * that could not commit it.</li>
+ * <li>A call must not change its state outside a scope that commits without it, unless
+ * that scope is declared as separate.</li>
  * <li>The commit that completes the call consumes its <em>trigger</em>. An earlier one
  * marks a key or message as begun, so that the hub neither repeats nor forgets it.</li>
  * <li>A scope within another one, on another database, or of the advice around the method
@@ -39,6 +41,9 @@ public final class CallTransaction {
     private static final String UNFINISHED = "The method has committed a part of its work and has not completed. A retry repeats that part. Use a synchronous @Transactional method.";
 
     private final ChildKey child;
+
+    /** The called method, or {@code null} outside a call. */
+    private final @Nullable String method;
 
     private final Deque<Scope> scopes = new ArrayDeque<>(1);
 
@@ -69,6 +74,11 @@ public final class CallTransaction {
     private boolean inAdvice;
 
     private boolean returnUndone;
+
+    private boolean nextSeparate;
+
+    /** Whether a scope has committed a part of the call since its state last did. */
+    private boolean split;
 
     /** What has caused a call. */
     public sealed interface Trigger {
@@ -124,12 +134,17 @@ public final class CallTransaction {
 
         private boolean carriesChanges;
 
+        private boolean separate;
+
+        private boolean splits;
+
         private Progress records = Progress.NONE;
 
     }
 
-    public CallTransaction(ChildKey child) {
+    public CallTransaction(ChildKey child, @Nullable String method) {
         this.child = child;
+        this.method = method;
     }
 
     public void triggeredBy(Trigger cause) {
@@ -164,6 +179,7 @@ public final class CallTransaction {
 
     public void setState(byte @Nullable [] bytes) {
         beforeChange(true);
+        rejectSplit(this.split && !isInScope());
         this.state = new Assignment<byte @Nullable []>(bytes);
     }
 
@@ -198,7 +214,20 @@ public final class CallTransaction {
         }
     }
 
-    private void reject(@Nullable String obstacle) {
+    private void rejectSplit(boolean splits) {
+        if (splits) {
+            throw new ChildStateException(this.child, "the method '" + this.method
+                    + "' changes the state outside a writing transaction that commits without it, so a failure could store only one of them."
+                    + " Annotate the method with @Transactional. Alternatively, make that transaction read-only or, if it is meant to commit separately,"
+                    + " declare it with @Transactional(propagation = REQUIRES_NEW).", null);
+        }
+    }
+
+    boolean isSplit() {
+        return this.split;
+    }
+
+    void reject(@Nullable String obstacle) {
         if (obstacle != null) {
             throw new ChildStateException(this.child,
                     "the change cannot be part of the current Spring transaction, because " + obstacle + ".", null);
@@ -252,9 +281,16 @@ public final class CallTransaction {
         return !this.scopes.isEmpty();
     }
 
+    /** Record whether the next scope is meant to commit apart from the call. */
+    void setNextSeparate(boolean separate) {
+        this.nextSeparate = separate;
+    }
+
     /** Record that an application transaction has begun. */
     public void begin() {
         Scope scope = new Scope();
+        scope.separate = this.nextSeparate;
+        this.nextSeparate = false;
         if (wouldCommitOuterChanges()) {
             scope.obstacle = "an enclosing transaction has uncommitted changes to this child (propagation REQUIRES_NEW). Make all changes in one of the two transactions";
         }
@@ -299,6 +335,9 @@ public final class CallTransaction {
             scope.records = max(this.returned, Progress.BEGUN);
         }
         scope.carriesChanges = changed || isMethodsOwn(scope);
+        scope.splits = this.method != null && scope.records != Progress.NONE && !scope.separate && !isMethodsOwn(scope)
+                && !(changed && this.state != null);
+        rejectSplit(scope.splits && this.state != null);
         scope.obstacle = "that transaction is already being committed. Make the change earlier";
         return changes(scope.carriesChanges, scope.records, false);
     }
@@ -312,6 +351,7 @@ public final class CallTransaction {
         this.savepoints.remove(scope);
         this.committed = max(this.committed, (scope.records != Progress.NONE) ? Committed.SQL
                 : readOnly ? Committed.NOTHING : Committed.INDEPENDENT);
+        this.split = scope.splits || (this.split && !scope.carriesChanges);
         record(scope.carriesChanges, scope.records);
         this.returned = isInScope() ? this.returned : Progress.NONE;
     }

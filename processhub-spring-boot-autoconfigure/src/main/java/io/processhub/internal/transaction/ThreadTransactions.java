@@ -27,34 +27,52 @@ public final class ThreadTransactions {
         if (transaction.isNewTransaction()) {
             TransactionBindings.change((bound) -> bound.frame = new Frame(transaction, innermost()));
         }
+        else if (innermost() instanceof Frame frame) {
+            frame.scope.savepoint(transaction);
+        }
     }
 
     static void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
         Frame frame = TransactionBindings.current().frame;
         if (failure != null) {
-            afterEnd(transaction);
+            afterEnd(transaction, TransactionSynchronization.STATUS_ROLLED_BACK);
         }
         else if (frame != null && frame.transaction == transaction) {
             frame.own = frame.own();
             if (transaction instanceof DefaultTransactionStatus status && status.isNewSynchronization()) {
                 TransactionSynchronizationManager.registerSynchronization(frame);
+                frame.scope.register();
             }
         }
     }
 
-    static void afterEnd(TransactionExecution transaction) {
+    static void committing(TransactionExecution transaction) {
+        if (innermost() instanceof Frame frame && frame.transaction == transaction) {
+            frame.scope.committing();
+        }
+    }
+
+    static void afterEnd(TransactionExecution transaction, int status) {
         Frame frame = innermost();
-        TransactionBindings
-            .change((bound) -> bound.frame = (frame != null && frame.transaction == transaction) ? frame.outer : frame);
+        if (frame != null && frame.transaction == transaction) {
+            TransactionBindings.change((bound) -> bound.frame = frame.outer);
+            frame.scope.afterCompletion(status);
+        }
+        else if (frame != null && !transaction.isNewTransaction()
+                && status != TransactionSynchronization.STATUS_COMMITTED) {
+            frame.scope.savepointRollback(transaction);
+        }
     }
 
     /**
-     * Skips completed transactions, because Spring does not report every failed commit.
+     * Ends completed transactions, because Spring does not report every failed commit.
      */
     private static @Nullable Frame innermost() {
         Frame frame = TransactionBindings.current().frame;
-        while (frame != null && frame.transaction.isCompleted()) {
-            frame = frame.outer;
+        if (frame != null && frame.transaction.isCompleted()) {
+            TransactionBindings.change((bound) -> bound.frame = frame.outer);
+            frame.scope.afterCompletion(TransactionSynchronization.STATUS_UNKNOWN);
+            return innermost();
         }
         return frame;
     }
@@ -71,6 +89,32 @@ public final class ThreadTransactions {
     public static boolean isTracked() {
         Frame frame = innermost();
         return frame != null && frame.isCurrent() && !frame.ended;
+    }
+
+    /** Return whether this thread runs a transaction or one of its callbacks. */
+    static boolean isPresent() {
+        return innermost() != null || TransactionSynchronizationManager.isActualTransactionActive();
+    }
+
+    /**
+     * Return the open transactions that the current code is part of. That includes an
+     * enclosing one of another manager, whose resources stay bound.
+     */
+    static List<TransactionScope> open(boolean includeReadOnly) {
+        List<TransactionScope> scopes = new ArrayList<>();
+        Frame frame = innermost();
+        if ((frame == null || !frame.isCurrent()) && TransactionParticipant.isTransactionActive()
+                && (includeReadOnly || !TransactionSynchronizationManager.isCurrentTransactionReadOnly())) {
+            scopes.add(TransactionScope.current());
+        }
+        for (; frame != null; frame = frame.outer) {
+            if (!frame.ended && (includeReadOnly || !frame.transaction.isReadOnly())
+                    && (frame.own().isEmpty() ? frame.isCurrent() : bound().containsAll(frame.own()))) {
+                scopes.add(frame.scope);
+            }
+        }
+        scopes.removeIf((scope) -> !scope.isOpen());
+        return scopes;
     }
 
     /**
@@ -125,6 +169,8 @@ public final class ThreadTransactions {
         private final @Nullable Frame outer;
 
         private final List<Object> foreign = bound();
+
+        private final TransactionScope scope = new TransactionScope();
 
         private @Nullable List<Object> own;
 

@@ -25,6 +25,9 @@ final class TransactionBindings implements ThreadContext.Transactions {
     /** The innermost transaction of an observed manager. */
     ThreadTransactions.@Nullable Frame frame;
 
+    /** The scope of the active synchronization, once it has one. */
+    @Nullable TransactionScope scope;
+
     /** The innermost transaction that a unit has joined. */
     @Nullable TransactionParticipant participant;
 
@@ -42,7 +45,7 @@ final class TransactionBindings implements ThreadContext.Transactions {
         TransactionBindings before = current();
         TransactionBindings bound = (before != NONE) ? before : new TransactionBindings();
         change.accept(bound);
-        boolean empty = bound.unit == null && bound.mainThreadOf == null && bound.frame == null
+        boolean empty = bound.unit == null && bound.mainThreadOf == null && bound.frame == null && bound.scope == null
                 && bound.participant == null && bound.timedOut == null;
         if (empty || before == NONE) {
             ThreadContext.current().withTransactions(empty ? null : bound).bind();

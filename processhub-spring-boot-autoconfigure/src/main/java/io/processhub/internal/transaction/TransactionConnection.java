@@ -350,6 +350,8 @@ final class TransactionConnection implements TransactionSynchronization {
      * @param execution the transaction, or {@code null} if its manager is not observed
      */
     static void committing(@Nullable TransactionExecution execution) {
+        boolean unreached = (execution != null) ? execution.isNewTransaction() && !execution.isReadOnly()
+                : !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
         for (TransactionSynchronization known : synchronizations()) {
             if (known instanceof TransactionConnection connection && connection.execution == execution) {
                 if (connection.isJoined() || connection.fence != null) {
@@ -364,7 +366,13 @@ final class TransactionConnection implements TransactionSynchronization {
                         connection.fence.beforeCommit(connection.shared);
                     }
                 }
+                unreached &= !connection.isJoined();
                 connection.committing = true;
+            }
+        }
+        if (unreached && TransactionOwner.currentFence() instanceof TransactionFence fence) {
+            try (StoreWait _ = StoreWait.begin()) {
+                fence.requireLease();
             }
         }
     }

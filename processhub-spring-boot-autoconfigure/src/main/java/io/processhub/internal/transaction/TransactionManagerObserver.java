@@ -34,6 +34,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -90,6 +91,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
             listeners.add(listener);
             manager.setTransactionExecutionListeners(listeners);
         }
+        PropagationObserver.observe(bean);
         return bean;
     }
 
@@ -275,6 +277,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         public void beforeCommit(TransactionExecution transaction) {
             TransactionParticipant.committing(transaction);
             TransactionConnection.committing(transaction);
+            ThreadTransactions.committing(transaction);
         }
 
         @Override
@@ -282,12 +285,17 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
             if (!transaction.isReadOnly()) {
                 UnitOfWork.committedOnThisThread();
             }
-            afterRollback(transaction, failure);
+            ended(transaction, failure, TransactionSynchronization.STATUS_COMMITTED);
         }
 
         @Override
         public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
-            ThreadTransactions.afterEnd(transaction);
+            ended(transaction, failure, TransactionSynchronization.STATUS_ROLLED_BACK);
+        }
+
+        private void ended(TransactionExecution transaction, @Nullable Throwable failure, int status) {
+            ThreadTransactions.afterEnd(transaction,
+                    (failure == null) ? status : TransactionSynchronization.STATUS_UNKNOWN);
             TransactionConnection.reportTimeout(transaction, failure);
         }
 

@@ -58,6 +58,8 @@ public final class TransactionParticipant implements TransactionSynchronization 
     /** Receives the outcome, once the unit has written its changes. */
     private @Nullable Consumer<Boolean> written;
 
+    private boolean suspended;
+
     private boolean ended;
 
     private TransactionParticipant(UnitOfWork unit, @Nullable TransactionExecution execution, boolean ownsUnit) {
@@ -77,9 +79,12 @@ public final class TransactionParticipant implements TransactionSynchronization 
      * throws, because the transaction would stay open.
      */
     static void enlist(UnitOfWork unit, @Nullable TransactionExecution execution, boolean ownsUnit) {
-        if (!isTransactionActive() || TransactionSynchronizationManager.getSynchronizations()
-            .stream()
-            .anyMatch(TransactionParticipant.class::isInstance)) {
+        TransactionParticipant joined = TransactionBindings.current().participant;
+        // The search finds a participant that has ended, while the callbacks run.
+        if (!isTransactionActive() || (joined != null && !joined.suspended)
+                || TransactionSynchronizationManager.getSynchronizations()
+                    .stream()
+                    .anyMatch(TransactionParticipant.class::isInstance)) {
             return;
         }
         TransactionParticipant participant = new TransactionParticipant(unit, execution, ownsUnit);
@@ -177,6 +182,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
         if (!this.ended) {
             this.unit.flush();
             this.unit.transaction().setSuspended(true);
+            this.suspended = true;
         }
     }
 
@@ -184,6 +190,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
     public void resume() {
         if (!this.ended) {
             this.unit.transaction().setSuspended(false);
+            this.suspended = false;
         }
     }
 
@@ -274,6 +281,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
             else {
                 this.unit.transaction().scopeRolledBack();
                 this.unit.rolledBack();
+                this.unit.failedOnOtherDatabase |= this.connection != null && this.connection.isOnOtherDatabase();
             }
             if (this.written != null) {
                 this.written.accept(committed);

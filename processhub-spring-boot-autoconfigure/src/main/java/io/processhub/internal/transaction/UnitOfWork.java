@@ -22,9 +22,9 @@ import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.state.Changes;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.time.Time;
-import io.processhub.internal.transaction.CallTransaction.Committed;
 import io.processhub.internal.transaction.CallTransaction.Trigger;
 import io.processhub.internal.type.Coroutines;
 import io.processhub.runtime.NotStoredException;
@@ -44,8 +44,8 @@ import org.springframework.util.ClassUtils;
  */
 public class UnitOfWork {
 
-    private static final boolean HAS_TRANSACTIONS = ClassUtils
-        .isPresent("org.springframework.transaction.TransactionExecution", UnitOfWork.class.getClassLoader());
+    static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent("org.springframework.transaction.TransactionExecution",
+            UnitOfWork.class.getClassLoader());
 
     /**
      * When each thread last committed outside a unit. It stays on the application's
@@ -80,6 +80,8 @@ public class UnitOfWork {
 
     private boolean undone;
 
+    boolean failedOnOtherDatabase;
+
     /** The state's revision when the method returned an incomplete result. */
     private long suspendedAt;
 
@@ -94,7 +96,7 @@ public class UnitOfWork {
     protected UnitOfWork(StateBinding child, @Nullable String method) {
         this.child = child;
         this.method = method;
-        this.transaction = new CallTransaction(child.key());
+        this.transaction = new CallTransaction(child.key(), method);
         this.copy = (child instanceof TransactionalState state)
                 ? new WorkingCopy(state, this.transaction, method != null) : null;
     }
@@ -164,7 +166,8 @@ public class UnitOfWork {
         Coroutines.requireCallThread();
         UnitOfWork current = current();
         UnitOfWork unit = (current != null && current.child == child) ? current : new UnitOfWork(child, null);
-        if (isInSpringTransaction()) {
+        boolean inTransaction = isInSpringTransaction();
+        if (inTransaction) {
             if (current != null && unit != current) {
                 throw new ChildStateException(child.key(), "cannot be used within a transaction of another child",
                         null);
@@ -176,6 +179,10 @@ public class UnitOfWork {
         }
         try {
             T result = action.apply(unit.bind());
+            if (inTransaction && unit.transaction.hasChanges()) {
+                // The manager has no synchronization, so the change would commit at once.
+                unit.transaction.reject(TransactionParticipant.OTHER_DATABASE);
+            }
             unit.finish(null);
             return result;
         }
@@ -197,7 +204,10 @@ public class UnitOfWork {
         return child != null && !ThreadTransactions.hasEnded() && within(child, (unit) -> {
             String obstacle = (unit.transaction.messageCount() >= MAX_MESSAGES)
                     ? "one transaction of a child can send at most " + MAX_MESSAGES + " messages"
-                    : child.messageObstacle(target);
+                    : (unit.transaction.isDeleting() && change instanceof MessageChange.Send(StoredMessage message)
+                            && message.receiver().equals(child.key()))
+                                    ? "it has deleted itself in this call, which deletes its messages to itself"
+                                    : child.messageObstacle(target);
             if (obstacle != null) {
                 throw new ProcessHubException(
                         "Child '" + child.key() + "' cannot send or cancel the message, because " + obstacle + ".");
@@ -341,6 +351,15 @@ public class UnitOfWork {
      */
     public final boolean isWriteFailure(Throwable thrown) {
         return this.writeFailure.test(thrown) && this.transaction.progress() == CallTransaction.Progress.NONE;
+    }
+
+    /**
+     * Return whether an exception shows that the disk of the hub's database is full. SQL
+     * outside a transaction is presumed to be on that database.
+     */
+    public final boolean isDiskFull(Throwable thrown) {
+        TransactionalStore database = this.child.database();
+        return database != null && !this.failedOnOtherDatabase && database.isDiskFull(thrown);
     }
 
     /**
@@ -495,12 +514,11 @@ public class UnitOfWork {
      * @throws ChildStateException if the commit is not confirmed
      */
     public void finish(byte @Nullable [] reply) {
-        Committed earlier = this.transaction.committed();
-        if (isCall() && this.transaction.hasChanges() && (earlier == Committed.SQL || earlier == Committed.CHANGES)) {
+        if (this.transaction.isSplit() && this.transaction.hasChanges()) {
             this.child.child()
                 .checkpoints()
                 .warnOnce(this.child.child().type() + " " + this.method,
-                        "Child {} made changes outside a Spring transaction of the same call, so a failure can store one without the other. Annotate the method with @Transactional, or make that transaction read-only.",
+                        "Child {} sent a message or set its alarm outside a Spring transaction of the same call, so a failure can store one without the other. Annotate the method with @Transactional, or make that transaction read-only.",
                         this.child.key());
         }
         endWith(this.transaction.finish(reply));

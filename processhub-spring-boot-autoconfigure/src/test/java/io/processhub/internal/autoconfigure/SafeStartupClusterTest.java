@@ -121,6 +121,19 @@ class SafeStartupClusterTest {
         }
     }
 
+    @Tag("long")
+    @Test
+    void anApplicationDoesNotClaimAHubThatItHasDisabled() {
+        try (TestDatabase database = TestDatabase.postgres(); TestApplications _ = this.applications) {
+            String[] hubs = { url(database), CREATE_TABLES, "processhub.preset=database",
+                    "processhub.hubs.orders.lease-duration=5s", "processhub.hubs.invoices.lease-duration=5s" };
+            start(WITH_DATABASE, TestCluster.merge(List.of(hubs), "processhub.hubs.invoices.enabled=false"));
+            assertThat(deposit(start(WITH_DATABASE, TestCluster.merge(List.of(hubs), "spring.application.name=billing",
+                    "processhub.hubs.orders.enabled=false"))))
+                .isOne();
+        }
+    }
+
     @Test
     void aStateWithoutADatabaseIsAChoice() {
         assertFails(() -> start(WALLETS)).contains("[wallet]", IN_MEMORY);

@@ -420,7 +420,7 @@ final class TransactionRun {
         }
 
         private String execute(Trigger trigger, String entry) {
-            CallTransaction call = new CallTransaction(KEY);
+            CallTransaction call = new CallTransaction(KEY, null);
             call.triggeredBy(trigger);
             String outcome = List.of("done", "done", "done", "failed", "refused").get(any(5));
             boolean succeeds = outcome.equals("done");
@@ -493,7 +493,7 @@ final class TransactionRun {
             }
             stage(call.suspend());
             if (kind == 1) {
-                CallTransaction otherThread = new CallTransaction(KEY);
+                CallTransaction otherThread = new CallTransaction(KEY, null);
                 append(otherThread, part);
                 stage(otherThread.finish(null));
                 call.changedMeanwhile();

@@ -40,7 +40,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @EnableAutoConfiguration
 @Import({ Accounts.Durable.class, Accounts.InMemory.class, Accounts.Ordinary.class, Accounts.Running.class,
         Accounts.Parallel.class, Accounts.Stateless.class, Accounts.Serial.class, Accounts.Expiring.class,
-        Accounts.ExpiringInMemory.class, Accounts.Env.class })
+        Accounts.ExpiringInMemory.class, Accounts.Repository.class, Accounts.Env.class })
 public class Accounts {
 
     private static final Map<String, Script> scripts = new ConcurrentHashMap<>();
@@ -85,7 +85,28 @@ public class Accounts {
 
     }
 
-    public record Env(JdbcTemplate jdbc, PlatformTransactionManager manager, ObjectProvider<ProcessHubTemplate> hub) {
+    public record Env(JdbcTemplate jdbc, PlatformTransactionManager manager, ObjectProvider<ProcessHubTemplate> hub,
+            ObjectProvider<Repository> repository) {
+    }
+
+    /** Runs work as the method of another bean would. */
+    public static class Repository {
+
+        @Transactional
+        public void required(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public void requiresNew(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(readOnly = true)
+        public void readOnly(Runnable work) {
+            work.run();
+        }
+
     }
 
     public abstract static class Bean implements Account {
@@ -114,6 +135,10 @@ public class Accounts {
 
         public PlatformTransactionManager manager() {
             return this.env.manager();
+        }
+
+        public Repository repository() {
+            return this.env.repository().getObject();
         }
 
         public JdbcTemplate jdbc() {

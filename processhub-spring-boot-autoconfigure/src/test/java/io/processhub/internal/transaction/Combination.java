@@ -73,7 +73,9 @@ record Combination(Entry entry, Advice advice, Inner inner, Result result, Point
                 isTransactional() && this.result == Result.VOID && this.fault != Fault.BUSINESS_EXCEPTION;
             case IN_RESULT, END_OF_RESULT -> this.result != Result.VOID;
         };
-        return reached && (this.result == Result.VOID || hasCaller())
+        // A call must not leave its changes out of a transaction of its own.
+        boolean splits = this.inner == Inner.SQL && !isTransactional() && this.entry != Entry.RUN;
+        return reached && !splits && (this.result == Result.VOID || hasCaller())
         // Whether Spring retries a future depends on its version.
                 && !(isRetried() && this.result == Result.FUTURE)
                 && (this.entry != Entry.RUN || this.advice == Advice.NONE || this.advice == Advice.TRANSACTIONAL);

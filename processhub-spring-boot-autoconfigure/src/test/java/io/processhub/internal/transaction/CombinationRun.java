@@ -98,12 +98,9 @@ final class CombinationRun {
         Combination.Inner kind = this.plan.inner();
         TransactionTemplate template = new TransactionTemplate(account.manager());
         template.setReadOnly(kind == Combination.Inner.READ_ONLY);
-        template.setPropagationBehavior((switch (kind) {
-            case REQUIRES_NEW -> Propagation.REQUIRES_NEW;
-            case ROLLED_BACK -> Propagation.NESTED;
-            default -> Propagation.REQUIRED;
-        }).value());
-        template.executeWithoutResult((status) -> {
+        template.setPropagationBehavior(
+                ((kind == Combination.Inner.ROLLED_BACK) ? Propagation.NESTED : Propagation.REQUIRED).value());
+        Runnable work = () -> template.executeWithoutResult((status) -> {
             if (!template.isReadOnly()) {
                 account.insert(this.rowNumber.incrementAndGet());
             }
@@ -115,6 +112,12 @@ final class CombinationRun {
                 status.setRollbackOnly();
             }
         });
+        if (kind == Combination.Inner.REQUIRES_NEW) {
+            account.repository().requiresNew(work);
+        }
+        else {
+            work.run();
+        }
     }
 
     private void continuation(Accounts.Bean account) throws Refused {

@@ -96,7 +96,7 @@ class CommitRuleClusterTest {
         Handle account = this.cluster.create("none");
         this.cluster.hub().send(account.message((a) -> {
             a.add(1);
-            a.transaction(Propagation.REQUIRED, (_) -> a.jdbc().queryForList("select 1"));
+            a.repository().requiresNew(() -> a.jdbc().queryForList("select 1"));
             throw new IllegalStateException("halfway");
         }));
         await().until(() -> !account.inbox().contains("PENDING"));
@@ -112,7 +112,7 @@ class CommitRuleClusterTest {
         Handle account = this.cluster.create("none");
         AtomicInteger runs = new AtomicInteger();
         String succeedsOnce = script((a) -> {
-            a.transaction(Propagation.REQUIRED, (_) -> a.insert(runs.incrementAndGet()));
+            a.repository().requiresNew(() -> a.insert(runs.incrementAndGet()));
             assertThat(runs).hasValue(1);
             a.add(1);
         });

@@ -168,10 +168,10 @@ class H2TransactionsClusterTest extends DatabaseContracts {
         this.cluster.bean(TransactionTemplate.class).executeWithoutResult((status) -> {
             var _ = hub.deleteEntity(Accounts.Account.class, account.entityId(),
                     CallOptions.defaults().withEntityType("durable"));
-            assertThatThrownBy(() -> account.call().amounts()).hasMessageContaining("the transaction that deletes it");
+            assertThatThrownBy(() -> account.call().amounts()).hasMessageContaining("only after the commit");
             var _ = hub.stop("job");
             assertThatThrownBy(() -> hub.start(ChildSpec.of("job", "running", null)))
-                .hasMessageContaining("the transaction that deletes it");
+                .hasMessageContaining("only after the commit");
             assertThat(other.call().amounts()).isEmpty();
             status.setRollbackOnly();
         });

@@ -24,7 +24,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
  * Tests starts and stops that are deferred until the application's transaction commits.
@@ -64,8 +63,7 @@ class StartAfterCommitClusterTest {
     void theChildStartsWhenTheTransactionHasBeenCommitted() throws Exception {
         CompletableFuture<StartResult> answer = this.transaction.execute((status) -> {
             CompletableFuture<StartResult> pending = start("committed");
-            assertThatIllegalStateException().isThrownBy(() -> pending.thenApply(StartResult::orThrow).join())
-                .withMessageStartingWith("Cannot wait for this result inside the transaction that requested it");
+            assertThat(pending).isNotDone();
             assertThat(hub.find("committed")).isEmpty();
             return pending;
         });
@@ -115,7 +113,7 @@ class StartAfterCommitClusterTest {
         CompletableFuture<Boolean> existed = this.transaction.execute((status) -> {
             CompletableFuture<Boolean> pending = hub.stopIfPresent("stopped");
             status.rollbackToSavepoint(status.createSavepoint());
-            assertThatIllegalStateException().isThrownBy(pending::join).withMessageContaining("only after the commit");
+            assertThat(pending).isNotDone();
             return pending;
         });
         assertThat(existed.join()).isTrue();

@@ -174,6 +174,11 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     }
 
     @Override
+    public boolean isDiskFull(Throwable failure) {
+        return SqlFailure.DISK_FULL.isCauseOf(failure);
+    }
+
+    @Override
     public EntityCatalog catalog() {
         return new JdbcEntityCatalog(this.executor, this.entities.name(), this.keys.hubId(), this.settings.clock());
     }
@@ -322,8 +327,11 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     private boolean lockShared(SqlSession session, ChildKey row, Expected expected) throws SQLException {
         CombinedStatements combined = session.dialect().combinedStatements();
-        return (combined != null) ? !session.exists(combined.lockOrRollBack(this.entities, row, expected))
-                : this.states.lock(session, row, expected);
+        // Only the second statement reports a row that is newer than the snapshot as a
+        // conflict.
+        return session
+            .lockShared(new Sql("select 1 from " + this.entities.name()).add(this.entities.where(row, expected)))
+                || (combined != null && !session.exists(combined.lockOrRollBack(this.entities, row, expected)));
     }
 
     /** Write a state and its key without planner settings. Messages need them. */
@@ -475,7 +483,10 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         @Override
         public void commitLateChanges() {
             run((sql) -> {
-                sql.commit();
+                // JPA restores auto-commit when it commits.
+                if (!sql.connection().getAutoCommit()) {
+                    sql.commit();
+                }
                 return true;
             });
         }

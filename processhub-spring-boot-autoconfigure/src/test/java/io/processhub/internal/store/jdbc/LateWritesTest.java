@@ -239,7 +239,7 @@ class LateWritesTest {
     }
 
     private CallTransaction begin(StoredMessage running) {
-        CallTransaction call = new CallTransaction(running.receiver());
+        CallTransaction call = new CallTransaction(running.receiver(), null);
         call.triggeredBy(new CallTransaction.Trigger.Delivery(running));
         assertThat(this.store.commitMessages(call.suspend().messages())).isTrue();
         return call;

@@ -56,6 +56,7 @@ class MySqlDialect implements Dialect {
             case DUPLICATE_KEY -> code == 1062;
             case LOCK_TIMEOUT -> code == 1205;
             case FORBIDDEN -> code == 1142;
+            case DISK_FULL -> code == 1021 || code == 1114;
             case KEY_COLLISION -> code == 1690;
             default -> false;
         };
@@ -371,6 +372,11 @@ class MySqlDialect implements Dialect {
             this.committed = false;
             statement.setQueryTimeout(seconds(timeout()));
             return super.execute(statement, sql, reader);
+        }
+
+        @Override
+        public boolean lockShared(Sql query) throws SQLException {
+            return exists(query.add(" lock in share mode"));
         }
 
         @Override

@@ -55,6 +55,7 @@ final class PostgresDialect implements Dialect {
             case TIMEOUT -> state.equals("57014") || state.equals("55P03");
             case LOCK_TIMEOUT -> state.equals("55P03");
             case FORBIDDEN -> state.equals("42501");
+            case DISK_FULL -> state.equals("53100");
             case STARTING -> state.equals("57P03");
             case OTHER_PRODUCT -> state.equals("42883");
             default -> false;

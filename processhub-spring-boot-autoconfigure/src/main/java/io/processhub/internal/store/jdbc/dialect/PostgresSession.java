@@ -71,6 +71,25 @@ final class PostgresSession extends SqlSession {
     public void requireUnlocked(String table, Sql where) {
     }
 
+    /** The savepoint saves the writers a round trip to ask whether they may write. */
+    @Override
+    public boolean lockShared(Sql query) throws SQLException {
+        try {
+            return exists(new Sql("savepoint processhub; ").add(query).add(" for share"));
+        }
+        catch (SQLException ex) {
+            if ((SqlFailure.READ_ONLY.matches(ex) || SqlFailure.FORBIDDEN.matches(ex)) && !hasWritten()) {
+                return true;
+            }
+            throw ex;
+        }
+    }
+
+    private boolean hasWritten() throws SQLException {
+        Sql.execute(connection(), "rollback to savepoint processhub");
+        return exists(new Sql("select 1 where txid_current_if_assigned() is not null"));
+    }
+
     @Override
     public <T> List<T> updateAndQuery(Sql update, Sql query, RowReader<T> reader) throws SQLException {
         return update(new Sql("").add(update).add("; ").add(query), reader);

@@ -46,6 +46,9 @@ public enum SqlFailure {
     /** The user lacks a privilege. */
     FORBIDDEN,
 
+    /** The server has no space left for a table or file. */
+    DISK_FULL,
+
     /** The server does not accept connections yet. */
     STARTING,
 

@@ -183,6 +183,14 @@ public class SqlSession {
         }
     }
 
+    /**
+     * Keep the rows of a query from changing, with a shared lock if the database has one.
+     * Return whether there are any, or the transaction is unable to write.
+     */
+    public boolean lockShared(Sql query) throws SQLException {
+        return exists(query.add(" for update"));
+    }
+
     /** Execute a statement that changes rows, and return their number. */
     public int update(Sql sql) throws SQLException {
         return this.inTransaction ? execute(sql, null) : this.guard.commit(() -> execute(sql, null));

@@ -129,7 +129,7 @@ public final class JoinedSession {
         String exceeded = this.keptAlive ? null : this.session.exceededIdleLimit();
         try {
             this.session.restoreIdleTime();
-            if (this.session.isReadOnly() || this.rejected) {
+            if ((this.session.isReadOnly() && !this.session.connection().isReadOnly()) || this.rejected) {
                 // The pool would otherwise keep a connection to a replica or a former
                 // primary.
                 ServerSessions.abort(this.session.connection());

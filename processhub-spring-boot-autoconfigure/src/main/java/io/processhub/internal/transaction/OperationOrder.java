@@ -1,0 +1,279 @@
+package io.processhub.internal.transaction;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+
+import io.processhub.ChildKey;
+import io.processhub.ProcessHubException;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.type.ChildClient;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Defers operations until their transactions commit, and keeps a thread's operations on
+ * one child in order.
+ * <p>
+ * An operation that is requested in a transaction or its callbacks is pending until it
+ * has completed. The thread's next operation on that child follows it. If that would have
+ * to wait for a transaction that it does not itself depend on, it throws.
+ */
+public record OperationOrder(String hubId) {
+
+    private static final Logger log = EscapingLogger.of(OperationOrder.class);
+
+    /** Outlasts an erasure, which takes at least 13 s by default. */
+    private static final Duration SEND_TIMEOUT = Duration.ofMinutes(1);
+
+    /** Has no entry for a thread without pending operations. */
+    private static final Map<Line, SequencedSet<Operation>> pending = new ConcurrentHashMap<>();
+
+    private enum Kind {
+
+        START, REMOVAL, ERASURE, MESSAGE, CHECKPOINT
+
+    }
+
+    /** Selects a thread's operations of one kind. Those of erasures have no child. */
+    private record Line(Thread thread, String hubId, Kind kind, @Nullable ChildKey child) {
+    }
+
+    /** Start children, now or after the commit of any current transaction. */
+    public <T> CompletableFuture<T> start(List<ChildKey> children, boolean afterCommit, Duration timeout,
+            Supplier<CompletableFuture<T>> work) {
+        Operation start = new Operation(() -> "start " + children, afterCommit ? deferring(true) : List.of());
+        children.forEach((child) -> start.follow(child, null, Kind.START, Kind.REMOVAL));
+        return start.submit(lines(Kind.START, children), timeout, work);
+    }
+
+    /** Stop or delete children, after the commit of any writing transaction. */
+    public <T> CompletableFuture<T> remove(String verb, List<ChildKey> children, Duration timeout,
+            Supplier<CompletableFuture<T>> work) {
+        Operation removal = new Operation(() -> verb + " " + children, deferring(false));
+        children.forEach((child) -> removal.follow(child, null, Kind.MESSAGE, Kind.START, Kind.REMOVAL));
+        return removal.submit(lines(Kind.REMOVAL, children), timeout, work);
+    }
+
+    /**
+     * Erase data, after the commit of any writing transaction.
+     * @param erases selects a child or, if one is given, a message to that child
+     */
+    public <T> CompletableFuture<T> erase(Object selector, BiPredicate<ChildKey, @Nullable StoredMessage> erases,
+            Supplier<CompletableFuture<T>> work) {
+        Operation erasure = new Operation(() -> "erase " + selector, deferring(false));
+        erasure.erases = erases;
+        return erasure.submit(List.of(line(Kind.ERASURE, null)), ChildClient.TIMEOUT, work);
+    }
+
+    /** Write a checkpoint, after the commit of any writing transaction. */
+    public void checkpoint(ChildKey child, Runnable write) {
+        Operation checkpoint = new Operation(() -> "save a checkpoint of '" + child + "'", deferring(false));
+        checkpoint.follow(child, null, Kind.CHECKPOINT);
+        var _ = checkpoint.submit(List.of(line(Kind.CHECKPOINT, child)), null, () -> {
+            write.run();
+            return CompletableFuture.allOf();
+        });
+    }
+
+    /** Wait until the current thread may call a child. */
+    public void awaitTurn(ChildKey child, Duration timeout) {
+        if (!pending.isEmpty()) {
+            Operation call = new Operation(() -> "call '" + child + "'", List.of());
+            call.follow(child, null, Kind.START, Kind.REMOVAL, Kind.ERASURE);
+            call.awaitEarlier(timeout);
+        }
+    }
+
+    /**
+     * Store a message, once nothing pending can remove it. It does not have to follow a
+     * start, because it waits for its receiver.
+     * @param awaitsDelivery whether a removal in the same transaction would overtake it
+     */
+    public void send(StoredMessage message, boolean awaitsDelivery, Runnable store) {
+        ChildKey child = message.receiver();
+        Supplier<String> action = () -> "send a message to '" + child + "'";
+        Operation send = new Operation(action, List.of());
+        send.follow(child, message, Kind.REMOVAL, Kind.ERASURE);
+        send.awaitEarlier(SEND_TIMEOUT);
+        store.run();
+        if (awaitsDelivery && UnitOfWork.HAS_TRANSACTIONS) {
+            Operation delivery = new Operation(action, ThreadTransactions.open(false));
+            delivery.isMessage = true;
+            var _ = delivery.submit(List.of(line(Kind.MESSAGE, child)), null, CompletableFuture::allOf);
+        }
+    }
+
+    private static List<TransactionScope> deferring(boolean includeReadOnly) {
+        ReactiveTransactions.requireNone();
+        return UnitOfWork.HAS_TRANSACTIONS ? ThreadTransactions.open(includeReadOnly) : List.of();
+    }
+
+    private Line line(Kind kind, @Nullable ChildKey child) {
+        return new Line(Thread.currentThread(), this.hubId, kind, (kind != Kind.ERASURE) ? child : null);
+    }
+
+    private List<Line> lines(Kind kind, List<ChildKey> children) {
+        return children.stream().map((child) -> line(kind, child)).toList();
+    }
+
+    private final class Operation {
+
+        /** Completes the phrase "Failed to". */
+        private final Supplier<String> action;
+
+        /** The transactions that have to commit first. */
+        private final List<TransactionScope> transactions;
+
+        private final Set<CompletableFuture<?>> earlier = new HashSet<>();
+
+        private BiPredicate<ChildKey, @Nullable StoredMessage> erases = (_, _) -> false;
+
+        private boolean isMessage;
+
+        private final AtomicBoolean left = new AtomicBoolean();
+
+        /** Completes normally, whatever the outcome. */
+        private CompletableFuture<?> done = CompletableFuture.allOf();
+
+        Operation(Supplier<String> action, List<TransactionScope> transactions) {
+            this.action = action;
+            this.transactions = transactions;
+        }
+
+        /**
+         * The last operation of a line stands for the others, because it follows them.
+         */
+        void follow(ChildKey child, @Nullable StoredMessage message, Kind... kinds) {
+            for (Kind kind : kinds) {
+                pending.computeIfPresent(line(kind, child), (_, line) -> {
+                    Collection<Operation> candidates = (kind == Kind.ERASURE) ? line : List.of(line.getLast());
+                    candidates.stream()
+                        .filter((other) -> kind != Kind.ERASURE || other.erases.test(child, message))
+                        .forEach(this::follow);
+                    return line;
+                });
+            }
+        }
+
+        private void follow(Operation other) {
+            for (TransactionScope transaction : other.transactions) {
+                // Nothing reports the delivery of a message.
+                if (transaction.isOpen() && (other.isMessage || !this.transactions.contains(transaction))) {
+                    throw new IllegalStateException("Cannot " + this.action.get()
+                            + ", because this thread's request to " + other.action.get()
+                            + " takes effect only after the commit of a transaction that is"
+                            + " still open. Do this after the transaction, or in a @TransactionalEventListener.");
+                }
+            }
+            this.earlier.add(other.done);
+        }
+
+        void awaitEarlier(Duration timeout) {
+            try {
+                for (CompletableFuture<?> other : this.earlier) {
+                    other.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+                }
+            }
+            catch (InterruptedException | ExecutionException | TimeoutException ex) {
+                if (ex instanceof InterruptedException) {
+                    Thread.currentThread().interrupt();
+                }
+                throw new ProcessHubException("Cannot " + this.action.get() + ", because this thread's earlier start,"
+                        + " stop, deletion or erasure has not completed. Wait for its future first.", ex);
+            }
+        }
+
+        /**
+         * @param timeout how long the result waits for an open transaction */
+        <T> CompletableFuture<T> submit(List<Line> lines, @Nullable Duration timeout,
+                Supplier<CompletableFuture<T>> work) {
+            if (this.transactions.isEmpty() && this.earlier.isEmpty()) {
+                CompletableFuture<T> result = work.get();
+                if (!result.isDone() && UnitOfWork.HAS_TRANSACTIONS && ThreadTransactions.isPresent()) {
+                    enter(lines);
+                    this.done = result.handle((_, _) -> leave(lines));
+                }
+                return result;
+            }
+            enter(lines);
+            CompletableFuture<T> result = new CompletableFuture<>();
+            List<CompletableFuture<?>> conditions = new ArrayList<>(this.earlier);
+            this.earlier.clear();
+            for (TransactionScope transaction : this.transactions) {
+                // A rollback must not wait for the other conditions.
+                conditions.add(transaction.commit().whenComplete((_, failure) -> fail(lines, result, failure)));
+            }
+            this.done = CompletableFuture.allOf(conditions.toArray(CompletableFuture<?>[]::new))
+                .thenCompose((_) -> work.get())
+                .handle((value, failure) -> (failure != null) ? fail(lines, result, failure)
+                        : leave(lines) && result.complete(value));
+            if (timeout != null && !this.transactions.isEmpty()) {
+                Scheduler.SHARED.after(timeout, () -> timeOut(result, timeout), () -> !result.isDone());
+            }
+            return result;
+        }
+
+        private void timeOut(CompletableFuture<?> result, Duration timeout) {
+            if (!result.isDone() && this.transactions.stream().anyMatch(TransactionScope::isOpen)) {
+                Threads.virtual("processhub-answer")
+                    .start(() -> result.completeExceptionally(new ProcessHubException(
+                            "The request to " + this.action.get() + " has timed out after " + timeout.toMillis()
+                                    + " ms, because its transaction is still open. It takes effect if that transaction"
+                                    + " commits. Do not wait for its result within the transaction.")));
+            }
+        }
+
+        private boolean fail(List<Line> lines, CompletableFuture<?> result, @Nullable Throwable failure) {
+            if (failure == null || !leave(lines)) {
+                return false;
+            }
+            Throwable cause = (failure instanceof CompletionException)
+                    ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
+            if (!(cause instanceof CancellationException) && !this.isMessage) {
+                // The caller may ignore the future.
+                log.warn("Hub {}: Failed to {} after the commit: {}", hubId(), this.action.get(),
+                        FailureText.withRoot(cause));
+            }
+            return result.completeExceptionally(cause);
+        }
+
+        private void enter(List<Line> lines) {
+            lines.forEach((line) -> pending.compute(line, (_, known) -> {
+                SequencedSet<Operation> operations = Objects.requireNonNullElseGet(known, LinkedHashSet::new);
+                operations.add(this);
+                return operations;
+            }));
+        }
+
+        /** Return whether this operation was still pending. */
+        private boolean leave(List<Line> lines) {
+            lines.forEach((line) -> pending.computeIfPresent(line,
+                    (_, operations) -> (operations.remove(this) && operations.isEmpty()) ? null : operations));
+            return !this.left.getAndSet(true);
+        }
+
+    }
+
+}
