@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,7 +43,7 @@ class ChildProxyClusterTest {
         static final boolean INITIALIZED_AFTER_STARTUP = STARTED.get();
 
         @Override
-        @Transactional
+        @Transactional(propagation = Propagation.SUPPORTS)
         public void run(ChildContext<Void> context) {
         }
 
