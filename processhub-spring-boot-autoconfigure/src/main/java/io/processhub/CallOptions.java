@@ -68,14 +68,15 @@ public final class CallOptions {
      * Set the key that identifies one logical request. The hub retries such a call
      * through crashes and moves until it times out. If the same method of the same child
      * is called again with this key, the caller receives the first reply and the method
-     * is not executed again. Other arguments cause an
-     * {@link IdempotencyConflictException} if the child has a {@link State}, and are
-     * ignored if it implements {@link Handover}.
+     * is not executed again. The child needs a {@link State}.
      * <p>
-     * The reply is stored together with the state. Durable entities, and durable children
-     * with a {@link State}, retain a key for {@code processhub.durability.key-retention}.
-     * Any other child retains its 1,000 most recent keys for up to 24 hours, and fewer if
-     * their replies exceed 256 KB in total.
+     * Other arguments cause an {@link IdempotencyConflictException}. So does a repeat
+     * under another Spring Security name, including the anonymous one. The names are
+     * compared only if both calling threads have an authentication.
+     * <p>
+     * The reply is stored together with the state. Durable children retain a key for
+     * {@code processhub.durability.key-retention}. Any other child retains its 1,000 most
+     * recent keys for up to 24 hours, and fewer if their replies exceed 256 KB in total.
      * <p>
      * The longer retention needs the {@code jdbc} store and its table
      * {@code PROCESSHUB_KEY}, which has one row per key. Otherwise, all keys and their
@@ -94,14 +95,12 @@ public final class CallOptions {
      * the method is executed again if nothing was stored. With
      * {@code processhub.calls.propagate-authentication}, another user's call with the
      * same key is authorized and executed separately, provided that the authentication is
-     * on the calling thread. With {@code Handover}, a call that saves nothing can also
-     * run again after a crash.
+     * on the calling thread.
      * <p>
      * The state can be stored before the reply if the method returns a future or commits
-     * a transaction of its own, or if a {@code Handover} calls {@code saveAndWait} or is
-     * {@code @Concurrent}. If the member crashes between the two writes, the retry finds
-     * the key without a reply. It then fails with {@code TIMED_OUT} instead of running
-     * the method twice.
+     * a transaction of its own. If the member crashes between the two writes, the retry
+     * finds the key without a reply. It then fails with {@code TIMED_OUT} instead of
+     * running the method twice.
      * @param key the key, at most {@value #MAX_KEY_LENGTH} characters
      * @return the modified copy
      * @throws IllegalArgumentException if the key is blank or too long

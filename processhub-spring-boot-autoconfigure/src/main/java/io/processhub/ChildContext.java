@@ -152,9 +152,9 @@ public interface ChildContext<A extends @Nullable Object> {
      * member, a state that is not durable exists only in that member's memory.
      * <p>
      * On the thread of a call, this method returns at once. When the called method
-     * returns or throws, the hub writes its last saved state, its alarm and the reply for
-     * its idempotency key atomically, and only then replies and starts the next call. On
-     * any other thread, this method waits as {@link #saveAndWait} does.
+     * returns or throws, the hub writes its last saved state and its alarm atomically,
+     * and only then replies and starts the next call. On any other thread, this method
+     * waits as {@link #saveAndWait} does.
      * <p>
      * If the called method throws, its changes after its last save are undone.
      * <p>
@@ -176,9 +176,7 @@ public interface ChildContext<A extends @Nullable Object> {
 
     /**
      * {@linkplain #save Save} the state and wait for the confirmation, even within a
-     * call. Use it before an external action that must not precede the write. If the
-     * member dies between this write and the end of a call with an idempotency key, the
-     * retry fails with an unknown outcome instead of receiving a reply.
+     * call. Use it before an external action that must not precede the write.
      * @param state the state to save
      * @throws ChildStateException for the same reasons as {@link #save}
      */

@@ -7,18 +7,18 @@ package io.processhub;
  * its current state when it moves to another member.
  * <p>
  * The state is serialized by a {@link StateSerializer}, by default as JSON, and must not
- * exceed {@code processhub.max-state-size}.
+ * exceed {@code processhub.max-state-size}. Messages and idempotency keys need a
+ * {@link State} instead.
  * <p>
  * The hub can {@linkplain #exportState undo} the unsaved changes of a call, alarm,
  * listener or scheduled method that throws. If a call throws an exception after saving a
- * state, that state is written, and a retry with the same idempotency key gets the same
- * failure. A child without {@code run} restarts if it does not export its earlier state
- * after {@link #importState} has undone a call. A change to its alarm is undone too,
- * unless the method saved a state or threw a business exception.
+ * state, that state is written. A child without {@code run} restarts if it does not
+ * export its earlier state after {@link #importState} has undone a call. A change to its
+ * alarm is undone too, unless the method saved a state or threw a business exception.
  * <p>
- * For a child with {@code run}, a failed call is undone only if the call has an
- * idempotency key, the child has an alarm, or this instance has called {@code save}. If
- * its state has changed, the child then restarts from its last saved state.
+ * For a child with {@code run}, a failed call is undone only if the child has an alarm,
+ * or this instance has called {@code save}. If its state has changed, the child then
+ * restarts from its last saved state.
  * <p>
  * If the child is {@link Concurrent}, or a returned future fails later, other calls may
  * have used the bean. If its state has changed, the child then restarts from its last
@@ -50,8 +50,8 @@ public interface Handover<S> {
      * <p>
      * For a child without a {@code run} method, the hub also calls this method before
      * each call, so that it can undo the call's changes if it throws. For any other
-     * child, it does so if the call has an idempotency key or the instance has made a
-     * confirmed write. The method must therefore be quick and have no side effects.
+     * child, it does so if the instance has made a confirmed write. The method must
+     * therefore be quick and have no side effects.
      * <p>
      * After a failed export for a move, the hub logs a warning, publishes
      * {@code HandoverDelivered} with the outcome, and updates the meter

@@ -51,12 +51,12 @@ import org.springframework.stereotype.Component;
  * executions that a busy child misses. Its schedule starts again after each restart or
  * move. The {@code scheduler} attribute is ignored, and Actuator does not list the task.
  * <p>
- * Startup fails if {@code @Cacheable} or {@code @CachePut} has neither a key nor a key
- * generator, or if a method is {@code @Async}. A cache key can include the child's ID as
- * {@code #root.target.id} if the class has a {@code getId()} method. If a bean method
- * returns an interface, the hub finds the annotations only when it builds the first
- * child. This support for Spring features does not apply to child types in a parent
- * context.
+ * Startup fails if {@code @Cacheable}, {@code @CachePut} or a JCache equivalent has
+ * neither a key that uses the target nor a key generator, or if a method is
+ * {@code @Async}. A cache key can include the child's ID as {@code #root.target.id} if
+ * the class has a {@code getId()} method. If a bean method returns an interface, the hub
+ * finds the annotations only when it builds the first child. This support for Spring
+ * features does not apply to child types in a parent context.
  * <p>
  * Spring applies advice such as {@code @Transactional} through a subclass. A record or
  * final class that needs one fails startup, and a class with only private constructors

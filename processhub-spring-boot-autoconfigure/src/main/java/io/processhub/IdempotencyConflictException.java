@@ -3,9 +3,8 @@ package io.processhub;
 import java.io.Serial;
 
 /**
- * Thrown when a call to a child with a {@link State} repeats an idempotency key with
- * other arguments. The call was not executed. The {@link #reason()} is
- * {@link Reason#NOT_SUPPORTED}.
+ * Thrown when a call repeats an idempotency key with other arguments, or as another user.
+ * The call was not executed. The {@link #reason()} is {@link Reason#NOT_SUPPORTED}.
  */
 public final class IdempotencyConflictException extends ChildCallException {
 
@@ -18,7 +17,7 @@ public final class IdempotencyConflictException extends ChildCallException {
      */
     public IdempotencyConflictException(ChildKey key) {
         super(key, Reason.NOT_SUPPORTED, "child '" + key
-                + "': the call was not executed, because its idempotency key has already been used with other arguments",
+                + "': the call was not executed, because its idempotency key has already been used with other arguments or by another user",
                 null, false, false);
     }
 

@@ -24,7 +24,6 @@ import org.springframework.boot.actuate.autoconfigure.endpoint.condition.Conditi
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
 import org.springframework.boot.actuate.endpoint.EndpointId;
-import org.springframework.boot.actuate.endpoint.Sanitizer;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
@@ -149,7 +148,7 @@ public final class HubEndpointAutoConfiguration {
             ObjectProvider<TlsStatus> tls) {
         return new ProcessHubEndpoint(
                 hubs.orderedStream().map((hub) -> OperatedHub.of(hub, tls.getIfAvailable())).toList(), properties,
-                new Sanitizer(sanitizing.orderedStream().toList()), audit, moves, dashboard);
+                sanitizing.orderedStream().toList(), audit, moves, dashboard);
     }
 
 }

@@ -28,11 +28,10 @@ import io.processhub.internal.actuate.Query;
 import io.processhub.internal.actuate.RejectedRequestException;
 import io.processhub.internal.actuate.SanitizedValues;
 import io.processhub.internal.actuate.StateView;
-import io.processhub.internal.schedule.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.Access;
-import org.springframework.boot.actuate.endpoint.Sanitizer;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
@@ -113,9 +112,11 @@ import org.springframework.util.MimeTypeUtils;
  * {@code state.token} and {@code progress}. A message's plain argument has the key
  * {@code args}.
  * <p>
- * The error of a message or stored entity can quote its values, so it is hidden if any of
- * those values is hidden or masked. The error can also quote other data. To hide it
- * always, mask the key {@code error}. A message's {@code errorSummary} is always shown.
+ * The error of a child, message or stored entity can quote its values, so it is hidden if
+ * any of those values is hidden or masked. The error can also quote other data. To hide
+ * it always, mask the key {@code error}. A message's {@code errorSummary}, and the class
+ * of a child's exception, are always shown. Where the values are not at hand, as for a
+ * child that has ended, any {@code SanitizingFunction} hides the exception's message.
  * <p>
  * The endpoint shows the stored state, which can be older than the one in memory. It does
  * so only if the state is JSON of at most 256 KB.
@@ -154,7 +155,7 @@ public final class ProcessHubEndpoint {
 
     private final ProcessHubEndpointProperties properties;
 
-    private final Sanitizer sanitizer;
+    private final List<SanitizingFunction> sanitizing;
 
     private final AuditTrail audit;
 
@@ -162,11 +163,11 @@ public final class ProcessHubEndpoint {
 
     private final Dashboard dashboard;
 
-    ProcessHubEndpoint(List<OperatedHub> hubs, ProcessHubEndpointProperties properties, Sanitizer sanitizer,
-            AuditTrail audit, MoveJournal moves, Dashboard dashboard) {
+    ProcessHubEndpoint(List<OperatedHub> hubs, ProcessHubEndpointProperties properties,
+            List<SanitizingFunction> sanitizing, AuditTrail audit, MoveJournal moves, Dashboard dashboard) {
         this.hubs = List.copyOf(hubs);
         this.properties = properties;
-        this.sanitizer = sanitizer;
+        this.sanitizing = sanitizing;
         this.audit = audit;
         this.moves = moves;
         this.dashboard = dashboard;
@@ -250,19 +251,19 @@ public final class ProcessHubEndpoint {
             return this.dashboard.read(context, part);
         }
         Query query = new Query(tag, member, state, limit, after, id, join, leave, weight, type, search, prefix, group);
-        return EndpointResponses.of(OK, () -> part(context, find(hub), part, query));
+        return EndpointResponses.of(OK, values(context), () -> part(context, find(hub), part, query));
     }
 
     private Object part(SecurityContext context, OperatedHub hub, String part, Query query) {
         return switch (part) {
             case "members" -> HubOverview.members(hub.hub());
-            case "children" -> ChildPage.of(hub, query);
+            case "children" -> ChildPage.of(hub, query, values(context));
             case "child" -> ChildDetails.find(hub, query.key(), values(context));
-            case "ended" -> EndedChild.find(hub, query.key());
+            case "ended" -> EndedChild.find(hub, query.key(), values(context));
             case "moves" -> MovePage.of(hub, this.moves.of(hub.id()), query);
             case "ring" -> HubOverview.ring(hub);
             case "plan" -> PlanPage.of(hub, query);
-            case "schedules" -> Map.of("schedules", ScheduleStatus.of(hub.operations()));
+            case "schedules" -> Map.of("schedules", hub.schedules(values(context)));
             case "state" -> StateView.of(hub, query.key(), values(context));
             case "progress" -> ProgressView.of(hub, query, values(context));
             case "entities" -> EntityView.list(hub, query, values(context));
@@ -270,13 +271,13 @@ public final class ProcessHubEndpoint {
             case "messages" -> new MessageOperations(hub).list(query, values(context));
             case "message-groups" -> new MessageOperations(hub).groups(query);
             case "message-pauses" -> new MessagePauseOperations(hub).list();
-            case "summary" -> HubSummary.of(hub, this.moves.of(hub.id()));
+            case "summary" -> HubSummary.of(hub, this.moves.of(hub.id()), values(context));
             default -> throw RejectedRequestException.unknown("part", part, PARTS);
         };
     }
 
     private SanitizedValues values(SecurityContext context) {
-        return new SanitizedValues(this.sanitizer, this.properties.shows(context));
+        return new SanitizedValues(this.sanitizing, this.properties.shows(context));
     }
 
     /**
@@ -341,7 +342,7 @@ public final class ProcessHubEndpoint {
             return this.dashboard.write(operation);
         }
         int status = DONE.contains(operation) ? OK : ACCEPTED;
-        WebEndpointResponse<Object> answer = EndpointResponses.of(status, () -> {
+        WebEndpointResponse<Object> answer = EndpointResponses.of(status, values(context), () -> {
             OperatedHub named = find(hub);
             return named.hub().runAsOperator(AuditTrail.name(context), () -> switch (operation) {
                 case "retry-message" -> new MessageOperations(named).retry(id);

@@ -47,6 +47,9 @@ function issues(context) {
     messages?.late && issue("warn", "late", "Messages are late",
       line(`${countMessages(messages.due, "message")} due. One could have started ${duration(messages.overdueSeconds * 1000)} ago.`),
       showAll("pending messages", { state: "pending" }, "messages")),
+    messages?.waiting.RELEASE && issue("warn", "release", "Messages wait for a release",
+      line(`The running release cannot execute ${count(messages.waiting.RELEASE.count, "message")}. Later messages of the same senders wait too.`),
+      showAll("waiting messages", { state: "pending" }, "messages")),
     warnings.map(({ title, detail }) => issue("warn", title, title, line(detail))),
     movesPaused && issue("warn", "moves", "Moves are paused", line("Children move only if their member leaves or is lost."), resumeMoves(context)),
   ].flat().filter(Boolean);

@@ -77,6 +77,16 @@ public final class MemberPause {
             }
 
             @Override
+            public String node() {
+                return cluster.node();
+            }
+
+            @Override
+            public boolean mayHaveNode(String node) {
+                return cluster.mayHaveNode(node);
+            }
+
+            @Override
             public String address() {
                 return cluster.address();
             }

@@ -62,7 +62,7 @@ final class ShopMember {
                 breakpoints.awaitResume(words[1]);
             }));
             case "check-out" -> {
-                return hub.client(Shop.CartApi.class, words[1], CallOptions.idempotent(words[2])).checkOut();
+                return hub.client(Shop.CartApi.class, words[1], options(words)).checkOut();
             }
             case "balance" -> {
                 return hub.client(Shop.DepositApi.class, words[1]).balance();
@@ -79,9 +79,14 @@ final class ShopMember {
         return "ok";
     }
 
+    /** The unsafe types that implement {@code Handover} accept no key. */
+    private static CallOptions options(String[] words) {
+        return words[1].contains("/saving-") ? CallOptions.defaults() : CallOptions.idempotent(words[2]);
+    }
+
     private static String deposit(ProcessHubTemplate hub, String[] words) {
         try {
-            hub.client(Shop.DepositApi.class, words[1], CallOptions.idempotent(words[2]))
+            hub.client(Shop.DepositApi.class, words[1], options(words))
                 .deposit(Long.parseLong(words[3]), (words.length > 4) ? words[4] : null);
             return "ok";
         }

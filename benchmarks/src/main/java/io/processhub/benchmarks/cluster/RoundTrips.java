@@ -41,15 +41,17 @@ record RoundTrips(BenchCluster cluster, Samples samples) {
             String url = "--benchmark.database=" + database.url() + DatabaseLink.PARAMETER;
             MemberProcess caller = cluster.launch(url, "--processhub.cluster.weight=0.0001");
             cluster.add(List.of(caller, cluster.launch(url), cluster.launch(url)));
-            new RoundTrips(cluster, new Samples(report, subject.name(), 0)).countOperations();
+            new RoundTrips(cluster, new Samples(report, subject.name(), 0)).countOperations(OPERATIONS.stream()
+                // An idempotency key needs a State.
+                .filter((operation) -> subject.name().equals("state") || !operation.getKey().equals("keyed")).toList());
         }
     }
 
-    private void countOperations() {
-        OPERATIONS.forEach((operation) -> this.cluster.first().ask("repeat " + operation.getKey() + " 40"));
+    private void countOperations(List<Map.Entry<String, String>> operations) {
+        operations.forEach((operation) -> this.cluster.first().ask("repeat " + operation.getKey() + " 40"));
         LockSupport.parkNanos(DEFERRED.toNanos());
         Count idle = during("repeat read 0", IDLE);
-        for (Map.Entry<String, String> operation : OPERATIONS) {
+        for (Map.Entry<String, String> operation : operations) {
             Count all = during("repeat " + operation.getKey() + " " + CALLS, DEFERRED);
             Count own = all.minus(idle, all.nanos() / idle.nanos());
             this.samples.add(operation.getValue(), "packets", own.packets() / CALLS);

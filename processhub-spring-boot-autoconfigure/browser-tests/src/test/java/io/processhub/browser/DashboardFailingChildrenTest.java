@@ -32,7 +32,8 @@ class DashboardFailingChildrenTest {
     @Test
     void childrenThatKeepTimingOutNeedAttentionWhileTheyRun() throws Exception {
         try (Chromium browser = Chromium.start();
-                Shop shop = Shop.start(List.of(TimingOut.class), "processhub.restart.max-restarts=100")) {
+                Shop shop = Shop.start(List.of(TimingOut.class), "processhub.restart.max-restarts=100",
+                        "management.endpoint.processhub.show-values=always")) {
             ProcessHubTemplate hub = shop.hub();
             hub.startAll(specs("healthy", "price-feed")).join().orThrow();
             hub.startAll(specs("silent", "timing-out")).join().orThrow();
@@ -49,7 +50,8 @@ class DashboardFailingChildrenTest {
 
     @Test
     void parkedStandbysNeedAttention() throws Exception {
-        String[] cluster = new TestCluster().properties("processhub.cluster.join.mode=auto");
+        String[] cluster = new TestCluster().properties("processhub.cluster.join.mode=auto",
+                "management.endpoint.processhub.show-values=always");
         try (Chromium browser = Chromium.start();
                 Shop shop = Shop.start(List.of(BrokenStandby.class), cluster);
                 Shop _ = Shop.start(List.of(BrokenStandby.class), cluster)) {

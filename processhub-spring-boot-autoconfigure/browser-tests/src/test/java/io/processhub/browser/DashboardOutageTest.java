@@ -40,7 +40,8 @@ class DashboardOutageTest {
     void causeAndTimeOfASlowFailureAreShownWhileTheChildRunsAgain() throws Exception {
         try (Chromium browser = Chromium.start();
                 Shop shop = Shop.start(List.of(SlowFeed.class, Database.class), Shop.WRITABLE,
-                        "processhub.primary=tenants", "processhub.hubs.games.enabled=true",
+                        "management.endpoint.processhub.show-values=always", "processhub.primary=tenants",
+                        "processhub.hubs.games.enabled=true",
                         "processhub.hubs.tenants.partition-tolerance.strategy=database")) {
             ProcessHubTemplate hub = shop.hub();
             await().until(() -> hub.quorum().held());

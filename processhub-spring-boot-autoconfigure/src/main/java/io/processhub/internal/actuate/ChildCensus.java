@@ -55,6 +55,8 @@ public final class ChildCensus {
 
     private final List<Dot> dots = new ArrayList<>();
 
+    private final SanitizedValues values;
+
     private int total;
 
     private int failing;
@@ -69,12 +71,13 @@ public final class ChildCensus {
     public record Dot(String id, @Nullable String member, boolean standby, String state) {
     }
 
-    private ChildCensus(List<Member> members) {
+    private ChildCensus(List<Member> members, SanitizedValues values) {
+        this.values = values;
         this.visible = members.stream().map(Member::id).collect(Collectors.toSet());
     }
 
-    static ChildCensus of(Hub.Registry registry, List<Member> members) {
-        ChildCensus census = new ChildCensus(members);
+    static ChildCensus of(Hub.Registry registry, List<Member> members, SanitizedValues values) {
+        ChildCensus census = new ChildCensus(members, values);
         // Only the dots need the IDs of entities, which their members have to send.
         if (registry.size() <= MAX_DOTS) {
             registry.forEach((row) -> census.add(row, 1));
@@ -109,17 +112,17 @@ public final class ChildCensus {
         this.states.merge(state, count, Integer::sum);
         addLimited(this.types, row.spec().type(), MAX_TYPES);
         if (NEED_ATTENTION.contains(state)) {
-            addExample(state, new Example(id, (main != null) ? main.error() : null));
+            addExample(state, row, (main != null) ? main.error() : null);
         }
         FailingReplicas.failingReplica(row).ifPresent((claim) -> {
             this.failing++;
-            addExample(Query.FAILING, new Example(id, claim.error()));
+            addExample(Query.FAILING, row, claim.error());
         });
     }
 
-    private void addExample(String state, Example example) {
+    private void addExample(String state, ChildRecord row, @Nullable String error) {
         addLimited(this.examples.computeIfAbsent(state, (_) -> new TreeSet<>(Comparator.comparing(Example::id))),
-                example, MAX_EXAMPLES);
+                new Example(row.key().value(), this.values.error(error, row.spec())), MAX_EXAMPLES);
     }
 
     int failing() {

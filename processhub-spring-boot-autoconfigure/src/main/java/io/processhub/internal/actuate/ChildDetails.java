@@ -66,13 +66,13 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
         PlacementReport whereabouts = new PlacementReport(hub);
         List<MemberId> owners = whereabouts.owners(row);
         ChildSpec spec = row.spec();
-        ChildHistories histories = new ChildHistories(hub, List.of(row), ChildHistory.MAX_FAILURES);
+        ChildHistories histories = new ChildHistories(hub, List.of(row), ChildHistory.MAX_FAILURES, values);
         String source = spec.metadata().get(ChildSource.METADATA);
         boolean configured = Ending.CONFIGURATION.equals(source);
         return new ChildDetails(row.key().value(), spec.type(), ChildPage.stateOf(row), values.args(spec.args()),
                 spec.tags(), values.metadata(spec.metadata()), restart(spec.restart()), spec.shutdown().toString(),
                 row.epoch(), histories.replicas(row), owners.stream().map(MemberId::value).toList(),
-                whereabouts.why(row, owners), blocked(hub, row.key()), histories.failures(row),
+                whereabouts.why(row, owners, values), blocked(hub, row.key()), histories.failures(row),
                 configured ? null : source, configured);
     }
 

@@ -24,11 +24,14 @@ public final class ChildHistories {
 
     private final Map<ChildKey, Map<MemberId, ChildHistory>> histories = new HashMap<>();
 
+    private final SanitizedValues values;
+
     /** One failure of a child. */
     public record Failure(Instant at, String member, String error) {
     }
 
-    ChildHistories(OperatedHub hub, List<ChildRecord> rows, int maxFailures) {
+    ChildHistories(OperatedHub hub, List<ChildRecord> rows, int maxFailures, SanitizedValues values) {
+        this.values = values;
         hub.hub()
             .histories(rows.stream().map(ChildRecord::key).toList(), maxFailures)
             .forEach((member, reported) -> reported.forEach((history) -> of(history.key()).put(member, history)));
@@ -43,8 +46,8 @@ public final class ChildHistories {
         of(row.key()).forEach((member, history) -> history.failures()
             .stream()
             .filter((failure) -> failure.startId() == row.startId())
-            .forEach((failure) -> all
-                .add(new Failure(Instant.ofEpochMilli(failure.at()), member.value(), failure.error()))));
+            .forEach((failure) -> all.add(new Failure(Instant.ofEpochMilli(failure.at()), member.value(),
+                    this.values.error(failure.error(), row.spec())))));
         return all.stream()
             .sorted(Comparator.comparing(Failure::at).reversed())
             .limit(ChildHistory.MAX_FAILURES)
@@ -63,7 +66,8 @@ public final class ChildHistories {
             boolean runs = history.runningSince() != 0;
             boolean waits = !runs && claim.state() == Claim.State.RESTARTING;
             return new ChildPage.Replica(claim.member().value(), claim.role(), claim.state(), claim.epoch(),
-                    claim.incarnation() - 1, claim.error(), runs ? Instant.ofEpochMilli(history.runningSince()) : null,
+                    claim.incarnation() - 1, this.values.error(claim.error(), row.spec()),
+                    runs ? Instant.ofEpochMilli(history.runningSince()) : null,
                     (waits && history.nextStart() > Time.now().toEpochMilli())
                             ? Instant.ofEpochMilli(history.nextStart()) : null,
                     (history.lastHeartbeat() != 0) ? Instant.ofEpochMilli(history.lastHeartbeat()) : null);

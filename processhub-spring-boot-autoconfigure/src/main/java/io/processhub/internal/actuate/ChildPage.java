@@ -65,14 +65,14 @@ public record ChildPage(List<Row> children, @Nullable String next) {
     }
 
     /** Return the page of children that match the query. */
-    public static ChildPage of(OperatedHub hub, Query query) {
+    public static ChildPage of(OperatedHub hub, Query query, SanitizedValues values) {
         int limit = query.pageSize();
         List<ChildRecord> found = find(hub, query);
         if (found.isEmpty() && query.member() != null && isUnknown(query.member(), hub)) {
             throw Query.unknownMember("member", query.member(), hub.hub().members());
         }
         List<ChildRecord> shown = found.stream().limit(limit).toList();
-        ChildHistories histories = new ChildHistories(hub, shown, 1);
+        ChildHistories histories = new ChildHistories(hub, shown, 1, values);
         List<Row> rows = shown.stream().map((row) -> Row.of(row, histories)).toList();
         return new ChildPage(rows, (found.size() > limit) ? rows.getLast().id() : null);
     }

@@ -25,10 +25,15 @@ public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @N
                 ending.at().toString(), (member != null) ? member.value() : null);
     }
 
+    EndedChild sanitize(SanitizedValues values) {
+        return new EndedChild(this.id, this.type, this.outcome, values.error(this.error, null), this.by, this.at,
+                this.member);
+    }
+
     /** Return how a child ended, or reject the request if that is unknown. */
-    public static EndedChild find(OperatedHub hub, ChildKey key) {
+    public static EndedChild find(OperatedHub hub, ChildKey key, SanitizedValues values) {
         return HubActions.await(hub.hub().ended(key))
-            .map(EndedChild::of)
+            .map((ending) -> of(ending).sanitize(values))
             .orElseThrow(() -> RejectedRequestException
                 .notFound((hub.hub().registry().find(key).isPresent() || hub.storedEntity(key) != null)
                         ? "child '" + key + "' has not ended"

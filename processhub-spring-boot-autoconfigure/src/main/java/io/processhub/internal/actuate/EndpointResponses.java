@@ -1,6 +1,7 @@
 package io.processhub.internal.actuate;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -54,28 +55,35 @@ public final class EndpointResponses {
 
     }
 
+    /** Return the response to a request whose rejection quotes no child's exception. */
+    public static WebEndpointResponse<Object> of(int status, Supplier<Object> body) {
+        return of(status, new SanitizedValues(List.of(), false), body);
+    }
+
     /**
      * Return a response with the supplied body, or with a {@link Problem} if the supplier
      * rejects the request.
      */
-    public static WebEndpointResponse<Object> of(int status, Supplier<Object> body) {
+    public static WebEndpointResponse<Object> of(int status, SanitizedValues values, Supplier<Object> body) {
         try {
             return new WebEndpointResponse<>(Written.of(body.get()), status);
         }
         catch (RejectedRequestException ex) {
-            return problem(ex.status(), ex, ex.ended());
+            EndedChild ended = ex.ended();
+            return problem(ex.status(), values.error(ex.getMessage(), null),
+                    (ended != null) ? ended.sanitize(values) : null);
         }
         catch (ProcessHubException | NotStoredException ex) {
-            return problem(RejectedRequestException.UNAVAILABLE, ex, null);
+            return problem(RejectedRequestException.UNAVAILABLE, values.error(ex.getMessage(), null), null);
         }
         catch (IllegalArgumentException ex) {
-            return problem(BAD_REQUEST, ex, null);
+            return problem(BAD_REQUEST, ex.getMessage(), null);
         }
     }
 
-    private static WebEndpointResponse<Object> problem(int status, RuntimeException reason,
+    private static WebEndpointResponse<Object> problem(int status, @Nullable String reason,
             @Nullable EndedChild ended) {
-        Problem problem = new Problem(title(status), status, String.valueOf(reason.getMessage()), ended);
+        Problem problem = new Problem(title(status), status, String.valueOf(reason), ended);
         return new WebEndpointResponse<>(problem, status, PROBLEM);
     }
 

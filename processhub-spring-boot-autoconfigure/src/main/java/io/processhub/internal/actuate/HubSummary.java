@@ -63,11 +63,11 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
     public record Warning(String title, String detail) {
     }
 
-    public static HubSummary of(OperatedHub operated, RecentMoves moves) {
+    public static HubSummary of(OperatedHub operated, RecentMoves moves, SanitizedValues values) {
         LocalHub hub = operated.hub();
         List<Member> members = hub.members();
-        ChildCensus census = ChildCensus.of(hub.registry(), members);
-        List<Warning> warnings = warnings(hub, operated.tls());
+        ChildCensus census = ChildCensus.of(hub.registry(), members, values);
+        List<Warning> warnings = warnings(hub, operated.tls(), values);
         operated.clusterProblems()
             .get()
             .forEach((detail, problem) -> warnings
@@ -92,11 +92,11 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
                 hub.messages().limits().status(), hub.vitals().arbitrated(), census.failing());
     }
 
-    private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls) {
+    private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls, SanitizedValues values) {
         List<Warning> warnings = (tls != null) ? tlsWarnings(tls) : new ArrayList<>();
         Vitals vitals = hub.vitals();
         add(warnings, "Writes to the durable store are failing or slow, or were lost", vitals.writes().problem());
-        add(warnings, "Alarms are failing or late", vitals.alarms().problem());
+        add(warnings, "Alarms are failing or late", values.error(vitals.alarms().problem(), null));
         add(warnings, "This member is short of memory", hub.memory().problem());
         add(warnings, "The database holds a long snapshot", hub.messages().snapshotProblem().orElse(null));
         hub.messages().pauses().describe(MAX_BLOCKED).forEach((pause) -> add(warnings, "Messages are paused", pause));
@@ -105,14 +105,15 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         members.stream()
             .filter(Member::isUnproven)
             .forEach((member) -> add(warnings, "Member " + member.name() + " has not proved itself",
-                    member.id().equals(hub.localMember().id()) ? hub.probationObjection()
+                    member.id().equals(hub.localMember().id()) ? values.error(hub.probationObjection(), null)
                             : "If this lasts, its release is halted. Its health names the cause."));
         if (!members.isEmpty() && members.stream().noneMatch((member) -> member.isUp() || member.isUnproven())) {
             add(warnings, "No member accepts children",
                     "All are cordoned or leaving, so no child can start or be taken over.");
         }
         hub.sourceProblems()
-            .forEach((source, problem) -> add(warnings, "Child source " + source + " needs attention", problem));
+            .forEach((source, problem) -> add(warnings, "Child source " + source + " needs attention",
+                    values.error(problem, null)));
         for (Message.Stalls report : hub.stalls()) {
             String member = report.member().address();
             report.stalled()

@@ -25,9 +25,10 @@ public record MessageBacklog(int due, long oldestSeconds, boolean late, int dead
                 overdue, stalls.waiting());
     }
 
-    /** Return whether there are dead letters or long waits, with or without a cause. */
+    /** Return whether there are dead letters, long waits, or waits for a release. */
     public boolean deservesMention() {
-        return this.late || this.dead > 0 || this.oldestSeconds > LATE_SECONDS;
+        return this.late || this.dead > 0 || this.oldestSeconds > LATE_SECONDS
+                || this.waiting.containsKey(MessageWait.Cause.RELEASE);
     }
 
 }

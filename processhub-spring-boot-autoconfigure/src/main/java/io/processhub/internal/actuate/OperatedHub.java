@@ -11,6 +11,7 @@ import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.TlsStatus;
+import io.processhub.internal.schedule.ScheduleStatus;
 import io.processhub.internal.store.EntityCatalog;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,13 @@ public record OperatedHub(HubConfigSummary config, LocalHub hub, ProcessHubOpera
 
     public String id() {
         return this.config.hubId();
+    }
+
+    public List<ScheduleStatus> schedules(SanitizedValues values) {
+        return ScheduleStatus.of(operations())
+            .stream()
+            .map((one) -> one.withErrors((error) -> values.error(error, null)))
+            .toList();
     }
 
 }

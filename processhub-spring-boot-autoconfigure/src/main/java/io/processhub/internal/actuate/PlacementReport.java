@@ -51,7 +51,7 @@ final class PlacementReport {
         }
     }
 
-    String why(ChildRecord row, List<MemberId> owners) {
+    String why(ChildRecord row, List<MemberId> owners, SanitizedValues values) {
         if (row.isRemoved()) {
             return "The child was stopped but is still running on "
                     + names(row.claims().stream().map(Claim::member).toList())
@@ -80,7 +80,8 @@ final class PlacementReport {
         }
         boolean hasStandby = row.claims().stream().anyMatch((claim) -> claim.role() == Role.PASSIVE);
         row.claims()
-            .forEach((claim) -> sentences.add(explainPlacement(claim, owners, hasStandby) + explainState(claim)));
+            .forEach((claim) -> sentences.add(explainPlacement(claim, owners, hasStandby)
+                    + explainState(claim, values.error(claim.error(), row.spec()))));
         if (row.claims().isEmpty()) {
             sentences.add("No member holds the child" + (owners.isEmpty() ? "." : ". It is assigned to " + names(owners)
                     + " by " + strategy() + " and starts there as soon as it is claimed."));
@@ -136,12 +137,12 @@ final class PlacementReport {
                         + " and returns when members join or leave, or after a rebalance or a pause");
     }
 
-    static String explainState(Claim claim) {
+    static String explainState(Claim claim, @Nullable String shownError) {
         if (claim.condition().isSuspect() && claim.state() != Claim.State.STUCK) {
             // The error states the cause and the remedy in complete sentences.
-            return ". " + claim.error();
+            return ". " + shownError;
         }
-        String error = (claim.error() != null) ? ": " + claim.error() : "";
+        String error = (shownError != null) ? ": " + shownError : "";
         return switch (claim.state()) {
             case RUNNING -> ".";
             case STARTING -> "; its bean is being created.";

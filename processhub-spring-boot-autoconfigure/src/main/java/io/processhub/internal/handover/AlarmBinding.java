@@ -12,8 +12,8 @@ import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binds a child that has no {@code State} to its stored alarm and idempotency keys.
- * Changes go directly to the journal. Thread-safe.
+ * Binds a child that has no {@code State} to its stored alarm. Changes go directly to the
+ * journal. Thread-safe.
  */
 public class AlarmBinding extends StateBinding {
 
@@ -31,9 +31,7 @@ public class AlarmBinding extends StateBinding {
 
     @Override
     public final UnitOfWork begin(String method, boolean concurrent, CallTransaction.@Nullable Trigger trigger) {
-        return new HandoverCall(this, method, concurrent,
-                (trigger instanceof CallTransaction.Trigger.Key key) ? key.call() : null)
-            .bind();
+        return new HandoverCall(this, method, concurrent).bind();
     }
 
     @Override

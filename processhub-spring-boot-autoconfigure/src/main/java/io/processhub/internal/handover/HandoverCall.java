@@ -5,7 +5,6 @@ import java.util.Arrays;
 
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateJournal;
-import io.processhub.internal.state.StateJournal.Admission;
 import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class HandoverCall extends UnitOfWork {
 
     private final ChildState state;
-
-    private final Admission.@Nullable Execute key;
 
     /**
      * The bean's state before the call, or {@code null} if it had none or was not
@@ -35,15 +32,14 @@ final class HandoverCall extends UnitOfWork {
 
     private boolean handlesAlarm;
 
-    HandoverCall(AlarmBinding child, String method, boolean concurrent, Admission.@Nullable Execute key) {
+    HandoverCall(AlarmBinding child, String method, boolean concurrent) {
         super(child, method);
         this.state = child.state();
-        this.key = key;
         this.interleaved = concurrent;
         // A bean with a run method can only be restarted, which is done only if it relies
-        // on confirmed writes or idempotency keys.
+        // on confirmed writes.
         this.fields = (child instanceof HandoverBinding handover
-                && (!handover.hasRun() || key != null || this.state.read(StateJournal::usesConfirmedWrites)))
+                && (!handover.hasRun() || this.state.read(StateJournal::usesConfirmedWrites)))
                         ? handover.bean().snapshot() : null;
         this.changesBefore = this.state.read(StateJournal::changes);
         this.alarmBefore = child.alarm();
@@ -66,7 +62,6 @@ final class HandoverCall extends UnitOfWork {
         if (this.handlesAlarm) {
             this.state.change((journal) -> journal.alarmHandled(this.changesBefore));
         }
-        recordReply(reply, false);
         super.finish(reply);
     }
 
@@ -83,7 +78,6 @@ final class HandoverCall extends UnitOfWork {
             this.state.change((journal) -> journal.restoreAlarm(this.changesBefore, this.alarmBefore));
         }
         boolean reverted = handover == null || revert(handover.bean(), (saved != null) ? saved : this.fields, alone);
-        recordReply(reply, !business);
         if (handover != null && !reverted && alone && saved == null) {
             saveEarlierChanges(handover.bean());
         }
@@ -91,13 +85,6 @@ final class HandoverCall extends UnitOfWork {
         if (handover != null && !reverted) {
             this.state.writer().awaitWritten(handover.limit());
             this.state.abandon("a call changed the state and then failed without saving it");
-        }
-    }
-
-    private void recordReply(byte @Nullable [] reply, boolean repeatable) {
-        Admission.Execute call = this.key;
-        if (call != null) {
-            this.state.write((journal) -> journal.finish(call, reply, repeatable));
         }
     }
 

@@ -43,7 +43,7 @@ public final class StatefulBean {
 
     private final StateOwner owner;
 
-    /** The restored state, if it has fields that only another release has. */
+    /** The last written state, if the restored one had fields of another release. */
     private volatile byte @Nullable [] withUnknownFields;
 
     /**
@@ -151,7 +151,11 @@ public final class StatefulBean {
      * @throws ChildStateException if the state cannot be saved
      */
     byte[] write(@Nullable Object state) {
-        return keepUnknownFields(this.bytes.write(this.key, state, this.type.state()));
+        byte[] written = keepUnknownFields(this.bytes.write(this.key, state, this.type.state()));
+        if (this.withUnknownFields != null) {
+            this.withUnknownFields = written;
+        }
+        return written;
     }
 
     private byte[] keepUnknownFields(byte[] next) {

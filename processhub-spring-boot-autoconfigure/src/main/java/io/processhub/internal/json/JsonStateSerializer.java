@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -80,11 +79,9 @@ public final class JsonStateSerializer implements StateSerializer {
     /**
      * Return the next state with the stored fields that its classes do not have.
      * @param reading the result of reading the stored state
-     * @param deleted receives the fields of replaced objects, by path
      * @throws IllegalStateException if the value of such a field cannot be kept
      */
-    public byte[] keepUnknownFields(byte[] stored, Reading reading, byte[] next, Type type,
-            Map<String, List<String>> deleted) throws IOException {
+    public byte[] keepUnknownFields(byte[] stored, Reading reading, byte[] next, Type type) throws IOException {
         if (reading.isComplete()) {
             return next;
         }
@@ -92,7 +89,7 @@ public final class JsonStateSerializer implements StateSerializer {
             StateTrees trees = new StateTrees();
             UnknownFields fields = findUnknown(tree(stored), reading, type, trees);
             JsonNode merged = trees.write(deserialize(next, type), type, this.json);
-            deleted.putAll(fields.copyTo(merged));
+            fields.copyTo(merged);
             byte[] bytes = this.json.bytes(merged, JsonNode.class);
             requireReadable(bytes, reading, next, type);
             return bytes;

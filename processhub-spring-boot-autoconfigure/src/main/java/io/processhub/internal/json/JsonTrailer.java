@@ -10,8 +10,8 @@ enum JsonTrailer {
     /** The type ID of an enum constant whose text does not identify its enum. */
     ENUM_TYPE('\n'),
 
-    /** The {@link ListOrder} of the call that a stored reply belongs to. */
-    LIST_ORDER('\r');
+    /** The {@link ListOrder} and the user of the call that a stored reply belongs to. */
+    REQUEST('\r');
 
     private final char marker;
 

@@ -25,7 +25,7 @@ import tools.jackson.databind.jsontype.TypeDeserializer;
 /**
  * The order of the lists in a call's arguments, where {@link CanonicalArguments} ignores
  * it. It is stored with the reply, because stored keys have the hash of the canonical
- * text, which therefore cannot change.
+ * text, which therefore cannot change. The same applies to the hash of the caller.
  *
  * @param paths a hash of where the lists are, on which two versions of an application
  * disagree if one of them lacks a field or declares it as a set
@@ -54,16 +54,26 @@ public record ListOrder(int paths, int content) {
         return node.isArray() && node.size() > 1 || node.valueStream().anyMatch(ListOrder::hasOrder);
     }
 
-    /** Return the JSON of a reply as it is stored with an idempotency key. */
-    public String appendTo(String reply) {
-        return equals(NONE) ? reply : JsonTrailer.LIST_ORDER.append(reply,
-                ByteBuffer.allocate(Long.BYTES).putInt(this.paths).putInt(this.content).array());
+    /**
+     * Return the JSON of a reply as it is stored with an idempotency key.
+     * @param caller a hash of the calling user, or 0 if there is none
+     */
+    public String appendTo(String reply, long caller) {
+        ByteBuffer data = ByteBuffer.allocate(((caller != 0) ? 2 : 1) * Long.BYTES)
+            .putInt(this.paths)
+            .putInt(this.content);
+        return (equals(NONE) && caller == 0) ? reply
+                : JsonTrailer.REQUEST.append(reply, ((caller != 0) ? data.putLong(caller) : data).array());
     }
 
-    /** Return whether a reply was stored for the same lists in another order. */
-    public boolean conflictsWith(String reply) {
-        ByteBuffer stored = ByteBuffer.wrap(JsonTrailer.LIST_ORDER.read(reply));
-        return stored.remaining() == Long.BYTES && stored.getInt() == this.paths && stored.getInt() != this.content;
+    /**
+     * Return whether a reply was stored for the same lists in another order, or for
+     * another user.
+     */
+    public boolean conflictsWith(String reply, long caller) {
+        ByteBuffer stored = ByteBuffer.wrap(JsonTrailer.REQUEST.read(reply));
+        return stored.limit() >= Long.BYTES && stored.getInt() == this.paths && stored.getInt() != this.content
+                || stored.limit() > Long.BYTES && caller != 0 && stored.getLong(Long.BYTES) != caller;
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -110,18 +111,26 @@ final class LossCheck {
     }
 
     /**
-     * Read a value, and reject a property that seems renamed or, if it must be whole, any
-     * that is dropped.
+     * Read a value, and reject a property that seems renamed.
+     * @param required whether to reject any other dropped property, given its class and
+     * name
      */
     @Nullable Object read(Function<ObjectReader, @Nullable Object> source, JavaType type, Supplier<JsonNode> json,
-            boolean whole) {
+            BiPredicate<Class<?>, String> required) {
         return read(source, type, json, (owner, name) -> {
-            if (whole || seemsRenamed(json.get(), owner, name)) {
+            if (seemsRenamed(json.get(), owner, name) || required.test(owner, name)) {
                 throw DatabindException.from((JsonParser) null, owner.getName() + " has no field '" + name
                         + "', so its value would be lost. Use a class that has the field, add @JsonAlias if it was renamed, or discard it with @JsonIgnoreProperties(\""
                         + name + "\")");
             }
         }, new LinkedHashSet<>());
+    }
+
+    /** Return whether {@code ignoreUnknown} applies to a dropped property. */
+    boolean isIgnored(JsonNode json, JavaType type, Class<?> owner, String name) {
+        Unread unread = new Unread(new LinkedHashSet<>(), new LinkedHashSet<>());
+        this.mapper.readerFor(type).withAttribute(LossCheck.class, unread).readValue(json);
+        return !unread.properties().contains(Map.entry(owner, name));
     }
 
     /** Read a value, and report the properties that are dropped. */

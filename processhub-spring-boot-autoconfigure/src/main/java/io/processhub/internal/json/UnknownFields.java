@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.NullNode;
 
 import org.springframework.util.Assert;
@@ -24,12 +25,15 @@ import org.springframework.util.Assert;
  * The fields of a stored state that only a newer release has, and that this release
  * copies into the state that it writes. An instance serves one write.
  * <p>
- * JSON has no object identity, so objects are matched first by their places, and the rest
- * by their values or IDs. An object without a certain match loses its unknown fields.
+ * JSON has no object identity, so the fields stay only with the root, an unchanged
+ * object, or one with the same ID or map key. Any other object that has some may only be
+ * removed.
  */
 final class UnknownFields {
 
     private static final String ID = "id";
+
+    private static final Object NO_LABEL = new Object();
 
     private final JsonNode stored;
 
@@ -42,8 +46,8 @@ final class UnknownFields {
     /** The unknown fields of each object in the known form. */
     private final IdentityHashMap<JsonNode, Map<String, JsonNode>> fields = new IdentityHashMap<>();
 
-    /** The match of each object in the next state. */
-    private final IdentityHashMap<JsonNode, Match> matches = new IdentityHashMap<>();
+    /** The object of the known form that each one in the next state continues. */
+    private final IdentityHashMap<JsonNode, JsonNode> matches = new IdentityHashMap<>();
 
     /** The objects of both states that have a match. */
     private final Set<JsonNode> matched = identitySet();
@@ -54,19 +58,13 @@ final class UnknownFields {
     /** The objects of the next state that are new at their places. */
     private final List<JsonNode> added = new ArrayList<>();
 
-    /** The objects whose places similar objects have taken. */
-    private final Set<JsonNode> displaced = identitySet();
-
-    /** The displaced values of maps, and the objects that are now under their keys. */
-    private final List<JsonNode> exchangedValues = new ArrayList<>();
-
-    /** The objects that may have either changed or moved. */
-    private final Set<JsonNode> ambiguous = identitySet();
-
     /**
-     * Identifies the maps within a replaced object, whose entries still have their keys.
+     * The object of the same class that has taken the place of one without an identity.
      */
-    private final IdentityHashMap<JsonNode, Object> mapIds = new IdentityHashMap<>();
+    private final IdentityHashMap<JsonNode, JsonNode> successors = new IdentityHashMap<>();
+
+    /** The map keys of the objects in both states. */
+    private final IdentityHashMap<JsonNode, String> keys = new IdentityHashMap<>();
 
     /**
      * Find the unknown fields.
@@ -124,90 +122,98 @@ final class UnknownFields {
 
     /**
      * Add the fields to the next state.
-     * @return the deleted fields by path, unless the write only removes their objects
+     * @throws IllegalStateException if it may have changed an object that has no identity
      */
-    Map<String, List<String>> copyTo(JsonNode next) {
-        matchState(next);
-        findHiddenMoves();
-        if (!this.displaced.isEmpty() || !this.ambiguous.isEmpty()) {
-            matchState(next);
-        }
-        if (!this.matched.containsAll(this.exchangedValues)) {
-            // They have only taken each other's former values, so their keys decide.
-            this.exchangedValues.forEach(this.displaced::remove);
-            matchState(next);
-        }
-        this.matches.forEach((after, one) -> fieldsOf(one.before()).forEach(after.asObject()::putIfAbsent));
-        Map<String, List<String>> deleted = new LinkedHashMap<>();
-        if (!this.matched.containsAll(this.added)) {
-            findDeleted(this.known, "state", deleted);
-        }
-        return deleted;
-    }
-
-    private void findDeleted(JsonNode part, String path, Map<String, List<String>> deleted) {
-        if (!this.matched.contains(part) && fieldsOf(part).values().stream().anyMatch(UnknownFields::isSet)) {
-            deleted.put(path, List.copyOf(fieldsOf(part).keySet()));
-        }
-        JsonTrees.members(part).forEach((step, inner) -> findDeleted(inner, path + step, deleted));
-    }
-
-    /** Outer objects are matched first, because they take their parts with them. */
-    private void matchState(JsonNode next) {
-        Stream.of(this.matches.keySet(), this.matched, this.removed, this.added).forEach(Collection::clear);
-        match(this.known, next, true);
+    void copyTo(JsonNode next) {
+        compare(this.known, next, true);
+        // Outer objects are matched first, because they take their parts with them.
         Set<JsonNode> opened = identitySet();
         for (int progress = -1; progress < this.matched.size() + opened.size();) {
             progress = this.matched.size() + opened.size();
             matchBy(this.trees::contentOf, this.removed, this.added, false);
             matchBy(this::identityOf, this.removed, this.added, false);
-            if (progress == this.matched.size() + opened.size()) {
-                // An equal part of an object with another ID is another part.
-                Set<Class<?>> replacing = unmatched(this.added).map(this.trees::classOf).collect(Collectors.toSet());
-                unmatched(this.removed)
-                    .filter((one) -> idOf(one).isEmpty() || !replacing.contains(this.trees.classOf(one)))
-                    .filter(opened::add)
-                    .forEach((one) -> JsonTrees.addObjects(one, this.removed));
-                unmatched(this.added).filter(opened::add).forEach((one) -> JsonTrees.addObjects(one, this.added));
+            if (progress == this.matched.size() + opened.size() && !openChanged(opened)) {
+                openOthers(opened);
             }
         }
+        Map<Class<?>, Set<Object>> arrived = unmatched(this.added)
+            .collect(Collectors.groupingBy(this.trees::classOf, Collectors.mapping(this::labelOf, Collectors.toSet())));
+        unmatched(this.removed).filter(this::hasValues).forEach((one) -> {
+            Set<Object> labels = arrived.getOrDefault(this.trees.classOf(one), Set.of());
+            Object label = labelOf(one);
+            Assert.state(labels.isEmpty() || label != NO_LABEL && !labels.contains(label) && !labels
+                .contains(NO_LABEL), () -> "the write changes or replaces state"
+                        + JsonTrees.findPath(this.known, (node) -> node == one)
+                        + ", which no property 'id' or map key identifies. This release can only remove that object,"
+                        + " in a write that adds no other of its class");
+        });
+        this.matches.forEach((after, before) -> fieldsOf(before).forEach(after.asObject()::putIfAbsent));
     }
 
-    private void match(JsonNode before, JsonNode after, boolean keyed) {
+    /**
+     * Compare the parts of objects that have changed in place, and return whether any
+     * has.
+     */
+    private boolean openChanged(Set<JsonNode> opened) {
+        int count = opened.size();
+        unmatched(this.removed).toList().forEach((before) -> {
+            JsonNode after = this.successors.get(before);
+            if (after != null && !this.matched.contains(after) && opened.add(before)) {
+                opened.add(after);
+                if (!hasValues(before)) {
+                    this.matches.put(after, before);
+                }
+                compareParts(before, after);
+            }
+        });
+        return opened.size() > count;
+    }
+
+    private void openOthers(Set<JsonNode> opened) {
+        // An equal part of an object with another ID or key is another part.
+        Set<Class<?>> replacing = unmatched(this.added).filter((one) -> labelOf(one) != NO_LABEL)
+            .map(this.trees::classOf)
+            .collect(Collectors.toSet());
+        unmatched(this.removed)
+            .filter((one) -> labelOf(one) == NO_LABEL || !replacing.contains(this.trees.classOf(one)))
+            .filter(opened::add)
+            .forEach((one) -> compareParts(one, MissingNode.getInstance()));
+        unmatched(this.added).filter(opened::add).forEach((one) -> compareParts(MissingNode.getInstance(), one));
+    }
+
+    /**
+     * Compare the values at one place.
+     * @param identified whether that place is the root, or a key in a map
+     */
+    private void compare(JsonNode before, JsonNode after, boolean identified) {
         if (before.isArray() && after.isArray()) {
             matchBy(this.trees::contentOf, before.values(), after.values(), true);
             matchBy(this::identityOf, before.values(), after.values(), false);
-            JsonTrees.addObjects(before, this.removed);
-            JsonTrees.addObjects(after, this.added);
         }
-        else if (before.isObject() && after.isObject() && (areEqual(before, after) || isSame(before, after, keyed))) {
-            this.matches.put(after, new Match(before, after, keyed));
-            Collections.addAll(this.matched, before, after);
-            namesOf(before, after).forEach((name) -> match(before.path(name), after.path(name), isMap(before)));
+        else if (before.isObject() && after.isObject() && this.trees.classOf(before) == this.trees.classOf(after)) {
+            if (before == this.known || (idOf(before).isPresent() ? idOf(before).equals(idOf(after))
+                    : identified || this.trees.contentOf(before) == this.trees.contentOf(after))) {
+                this.matches.put(after, before);
+                Collections.addAll(this.matched, before, after);
+                compareParts(before, after);
+                return;
+            }
+            if (idOf(before).isEmpty()) {
+                this.successors.put(before, after);
+            }
         }
-        else {
-            JsonTrees.addObjects(List.of(before), this.removed);
-            JsonTrees.addObjects(List.of(after), this.added);
-            identifyMaps(before, after);
-        }
+        JsonTrees.addObjects(List.of(before), this.removed);
+        JsonTrees.addObjects(List.of(after), this.added);
     }
 
-    private boolean isSame(JsonNode before, JsonNode after, boolean keyed) {
-        List<String> own = namesOf(before, after).filter((name) -> this.trees.isField(before, name)).toList();
-        // Unrelated objects often leave the same optional field unset.
-        List<String> set = own.stream().filter(before::hasNonNull).toList();
-        List<String> compared = (set.size() > 1) ? set : own;
-        boolean same = idOf(before).isPresent() ? idOf(before).equals(idOf(after))
-                : keyed || compared.size() < 2 || !differences(before, after).containsAll(compared);
-        return (same || before == this.known) && !this.displaced.contains(before) && !this.ambiguous.contains(before)
-                && this.trees.classOf(before) == this.trees.classOf(after);
-    }
-
-    private void identifyMaps(JsonNode before, JsonNode after) {
-        if (isMap(before) && isMap(after)) {
-            this.mapIds.put(after, this.mapIds.computeIfAbsent(before, (_) -> new Object()));
-        }
-        before.forEachEntry((name, inner) -> identifyMaps(inner, after.path(name)));
+    private void compareParts(JsonNode before, JsonNode after) {
+        boolean map = this.trees.classOf(before) == Map.class || this.trees.classOf(after) == Map.class;
+        Stream.concat(before.propertyNames().stream(), after.propertyNames().stream()).distinct().forEach((name) -> {
+            if (map) {
+                Stream.of(before.path(name), after.path(name)).forEach((value) -> this.keys.put(value, name));
+            }
+            compare(before.path(name), after.path(name), map);
+        });
     }
 
     /**
@@ -220,58 +226,16 @@ final class UnknownFields {
         unmatched(before).collect(Collectors.groupingBy(key)).forEach((shared, sources) -> {
             List<JsonNode> targets = next.getOrDefault(shared, List.of());
             if (ordered && targets.size() >= sources.size() || !targets.isEmpty() && targets.size() <= sources.size()
-                    && Stream.concat(sources.stream(), targets.stream()).noneMatch(this.ambiguous::contains)
                     && sources.stream().map(this::valuesWithin).distinct().count() == 1) {
                 for (int i = 0; i < Math.min(sources.size(), targets.size()); i++) {
-                    match(sources.get(i), targets.get(i), false);
+                    compare(sources.get(i), targets.get(i), false);
                 }
             }
         });
     }
 
-    /** A move to the place of a similar object looks like a change at first. */
-    private void findHiddenMoves() {
-        List<Match> changed = this.matches.values()
-            .stream()
-            .filter((one) -> one.before() != this.known && !isMap(one.before()) && idOf(one.before()).isEmpty()
-                    && !areEqual(one.before(), one.after()))
-            .toList();
-        Set<Integer> departed = unmatched(this.removed).map(this.trees::contentOf).collect(Collectors.toSet());
-        Set<Integer> arrived = unmatched(this.added).map(this.trees::contentOf).collect(Collectors.toSet());
-        Set<Integer> results = changed.stream()
-            .map(Match::after)
-            .map(this.trees::contentOf)
-            .collect(Collectors.toSet());
-        Map<Integer, Set<Object>> origins = Stream.concat(unmatched(this.removed), changed.stream().map(Match::before))
-            .collect(Collectors.groupingBy(this.trees::contentOf,
-                    Collectors.mapping(this::valuesWithin, Collectors.toSet())));
-        for (Match one : changed) {
-            int before = this.trees.contentOf(one.before());
-            int after = this.trees.contentOf(one.after());
-            boolean exchanged = origins.containsKey(after) && (arrived.contains(before) || results.contains(before));
-            // A difference in one field proves no move: a transfer can swap two balances.
-            if ((exchanged || !one.keyed() && departed.contains(after))
-                    && differences(one.before(), one.after()).size() > 1) {
-                this.displaced.add(one.before());
-                this.exchangedValues.addAll(one.keyed() ? List.of(one.before(), one.after()) : List.of());
-            }
-            else if (!one.keyed() && (arrived.contains(before) || !Set.<Object>of(valuesWithin(one.before()))
-                .containsAll(origins.getOrDefault(after, Set.of())))) {
-                Collections.addAll(this.ambiguous, one.before(), one.after());
-            }
-        }
-    }
-
     private Stream<JsonNode> unmatched(Collection<JsonNode> parts) {
         return List.copyOf(parts).stream().filter((part) -> !this.matched.contains(part));
-    }
-
-    private List<String> differences(JsonNode one, JsonNode other) {
-        return namesOf(one, other).filter((name) -> !areEqual(one.path(name), other.path(name))).toList();
-    }
-
-    private static Stream<String> namesOf(JsonNode one, JsonNode other) {
-        return Stream.concat(one.propertyNames().stream(), other.propertyNames().stream()).distinct();
     }
 
     private Optional<Integer> idOf(JsonNode object) {
@@ -279,18 +243,20 @@ final class UnknownFields {
                 ? Optional.of(this.trees.contentOf(object.path(ID))) : Optional.empty();
     }
 
-    private boolean areEqual(JsonNode one, JsonNode other) {
-        return this.trees.contentOf(one) == this.trees.contentOf(other);
-    }
-
     /** Return the class and the ID, or a value that equals no other. */
     private Object identityOf(JsonNode part) {
-        return idOf(part).isPresent() ? List.of(this.trees.classOf(part), idOf(part))
-                : this.mapIds.getOrDefault(part, new Object());
+        return idOf(part).isPresent() ? List.of(this.trees.classOf(part), idOf(part)) : new Object();
     }
 
-    private boolean isMap(JsonNode part) {
-        return this.trees.classOf(part) == Map.class;
+    /** Return the ID or map key, which shows that two objects are different ones. */
+    private Object labelOf(JsonNode object) {
+        return idOf(object).<Object>map(Function.identity())
+            .or(() -> Optional.ofNullable(this.keys.get(object)))
+            .orElse(NO_LABEL);
+    }
+
+    private boolean hasValues(JsonNode object) {
+        return fieldsOf(object).values().stream().anyMatch(UnknownFields::isSet);
     }
 
     private static Set<JsonNode> identitySet() {
@@ -312,10 +278,6 @@ final class UnknownFields {
 
     private Map<String, JsonNode> fieldsOf(JsonNode object) {
         return this.fields.getOrDefault(object, Map.of());
-    }
-
-    /** Two forms of an object, which is {@code keyed} if it is the value of a map. */
-    private record Match(JsonNode before, JsonNode after, boolean keyed) {
     }
 
 }

@@ -56,6 +56,9 @@ final class ValueComparison {
 
     private final @Nullable Call call;
 
+    /** Whether the receiver declares the current part as the copy's reader did. */
+    private boolean typed;
+
     /**
      * The pairs that match or are being compared, which ends the recursion in a cycle.
      */
@@ -88,6 +91,7 @@ final class ValueComparison {
     ValueComparison(ClassValue<ValueLayout> layouts, @Nullable Call call) {
         this.call = call;
         this.layouts = layouts;
+        this.typed = call == null || call.declared();
     }
 
     /**
@@ -106,6 +110,9 @@ final class ValueComparison {
         }
         if (saved instanceof String) {
             return check(saved.equals(copy));
+        }
+        if (this.typed && UntypedNumbers.isBig(saved) && !UntypedNumbers.isBig(copy)) {
+            return new Difference("", UntypedNumbers.PROBLEM);
         }
         if (saved instanceof Number number && copy instanceof Number other && ValueLayout.isOfJdk(saved.getClass())) {
             // A number that is declared as Object keeps its value, but not its class.
@@ -173,6 +180,12 @@ final class ValueComparison {
         ValueLayout layout = this.layouts.get(saved.getClass());
         if (saved.getClass() != copy.getClass() && (!layout.custom() || ValueLayout.isOfJdk(copy.getClass()))) {
             return otherClass(saved, copy);
+        }
+        if (!this.typed && saved.getClass().getTypeParameters().length == 0) {
+            this.typed = true;
+            Difference difference = fields(saved, copy, ignored);
+            this.typed = false;
+            return difference;
         }
         if (layout.exact() && this.call != null && this.call.declared()) {
             return new ValueComparison(this.layouts, null).fields(saved, copy, ignored);

@@ -17,6 +17,8 @@ import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -445,7 +447,7 @@ public final class ValueJson {
     public @Nullable Object read(String json, Type type) {
         boolean isNull = this.plain && type == Object.class && json.equals("null");
         return (isNull || isVoid(type)) ? null
-                : this.check.read((reader) -> reader.readValue(json), type(type), () -> tree(json), false);
+                : this.check.read((reader) -> reader.readValue(json), type(type), () -> tree(json), (_, _) -> false);
     }
 
     /** Deserialize a value, ignoring unknown properties even if they seem renamed. */
@@ -500,23 +502,27 @@ public final class ValueJson {
 
     /**
      * Deserialize the elements of a JSON array, each to its corresponding type.
-     * @param storedMessage whether to reject every property that would be dropped
+     * @param waits whether to reject an added property, unless its class ignores unknown
+     * ones
      * @throws JacksonException if an element does not match its type
      */
-    public @Nullable Object[] readAll(String json, Type[] types, boolean storedMessage) {
+    public @Nullable Object[] readAll(String json, Type[] types, BooleanSupplier waits) {
         String id = (types.length == 1) ? enumType(json, types[0]) : null;
         if (id != null) {
-            return readAll("[[" + id + "," + tree(json).path(0) + "]]", types, storedMessage);
+            return readAll("[[" + id + "," + tree(json).path(0) + "]]", types, waits);
         }
-        boolean whole = storedMessage || json.endsWith(WHOLE);
         @Nullable Object[] values = new @Nullable Object[types.length];
         try (JsonParser parser = this.mapper.createParser(json)) {
             boolean more = parser.nextToken() == JsonToken.START_ARRAY;
             for (int i = 0; i < types.length; i++) {
+                int index = i;
+                JavaType type = type(types[i]);
+                BiPredicate<Class<?>, String> required = (owner, name) -> json.endsWith(WHOLE)
+                        || waits.getAsBoolean() && !this.check.isIgnored(tree(json).path(index), type, owner, name);
                 more = more && parser.nextToken() != JsonToken.END_ARRAY;
                 values[i] = more ? this.check.read((reader) -> reader
                     .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-                    .readValue(parser), type(types[i]), () -> tree(json), whole) : read("null", types[i]);
+                    .readValue(parser), type, () -> tree(json).path(index), required) : read("null", types[i]);
             }
         }
         return values;

@@ -66,7 +66,8 @@ record ValueLayout(boolean custom, boolean exact, List<Part> parts, Set<String> 
     }
 
     static boolean isOfJdk(Class<?> type) {
-        return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
+        return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader()
+                || UntypedNumbers.Parsed.class.isAssignableFrom(type);
     }
 
     static ValueLayout of(Class<?> type, SerializationContext context) {

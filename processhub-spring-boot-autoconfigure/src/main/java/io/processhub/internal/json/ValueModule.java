@@ -1,7 +1,6 @@
 package io.processhub.internal.json;
 
 import java.io.File;
-import java.math.BigDecimal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.FileSystems;
@@ -16,7 +15,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
@@ -41,7 +39,7 @@ final class ValueModule extends SimpleModule {
         super(ValueModule.class.getName());
         addAbstractTypeMapping(Set.class, LinkedHashSet.class);
         addDeserializer(Duration.class, new AnyDuration());
-        addDeserializer(Number.class, new AnyNumber());
+        addDeserializer(Number.class, new UntypedNumbers());
         addSerializer(new ToStringSerializer(DataSize.class));
         addDeserializer(DataSize.class, new AnySize());
         addSerializer(Timestamp.class, new ExactTimestamp());
@@ -77,31 +75,6 @@ final class ValueModule extends SimpleModule {
             catch (IllegalArgumentException ex) {
                 return (Duration) context.handleWeirdStringValue(Duration.class, text, "not a duration");
             }
-        }
-
-    }
-
-    /**
-     * Reads numbers without a declared type, such as the values of a map of objects, into
-     * a type that represents them exactly.
-     */
-    private static final class AnyNumber extends ValueDeserializer<Number> {
-
-        /**
-         * Read a decimal as a {@code double} if that loses nothing, and as a
-         * {@link BigDecimal} otherwise. Trailing zeros count as data, so 1.50 stays a
-         * {@link BigDecimal}.
-         */
-        @Override
-        @SuppressWarnings("BigDecimalEquals")
-        public @Nullable Number deserialize(JsonParser parser, DeserializationContext context) {
-            if (parser.currentToken() != JsonToken.VALUE_NUMBER_FLOAT) {
-                return parser.currentToken().isNumeric() ? parser.getNumberValue()
-                        : (Number) context.handleUnexpectedToken(context.constructType(Number.class), parser);
-            }
-            BigDecimal exact = parser.getDecimalValue();
-            double rounded = exact.doubleValue();
-            return Double.isFinite(rounded) && BigDecimal.valueOf(rounded).equals(exact) ? (Number) rounded : exact;
         }
 
     }

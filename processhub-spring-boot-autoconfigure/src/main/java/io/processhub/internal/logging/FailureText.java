@@ -1,6 +1,8 @@
 package io.processhub.internal.logging;
 
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import org.springframework.util.StringUtils;
@@ -19,17 +21,32 @@ public final class FailureText {
      */
     private static final int MAX_LENGTH = 10_000;
 
+    /** A qualified name, or the name of a class without a package, before a message. */
+    private static final Pattern CLASS_NAME = Pattern
+        .compile("(\\.\\p{javaJavaIdentifierStart}|(^|: |by )\\p{Lu})\\p{javaJavaIdentifierPart}*+: ");
+
     private FailureText() {
     }
 
-    /** Return the truncated {@code toString()} value, or the class name if that fails. */
+    /**
+     * Return the truncated {@code toString()} value, or the class name if that fails. The
+     * result always begins with that name, which {@link #mask} relies on.
+     */
     public static String of(Throwable failure) {
+        String name = failure.getClass().getName();
         try {
-            return StringUtils.truncate(failure.toString(), MAX_LENGTH);
+            String text = failure.toString();
+            return StringUtils.truncate((text + ": ").startsWith(name + ": ") ? text : name + ": " + text, MAX_LENGTH);
         }
         catch (RuntimeException | Error unprintable) {
-            return failure.getClass().getName();
+            return name;
         }
+    }
+
+    /** Replace all that follows the class of the first described exception in a text. */
+    public static String mask(String text, String replacement) {
+        Matcher found = CLASS_NAME.matcher(text);
+        return found.find() ? text.substring(0, found.end()) + replacement : text;
     }
 
     /** Describe an exception and its causes, omitting causes that are already quoted. */

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.MessagePostponedException;
-import io.processhub.internal.json.ListOrder;
+import io.processhub.internal.json.UntypedNumbers;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.CallMessage;
@@ -22,18 +22,24 @@ import org.jspecify.annotations.Nullable;
  * result for the caller. It holds no reference to the arguments of a direct call, so that
  * they can be garbage collected.
  *
- * @param order what is stored with the result, or null without an idempotency key
+ * @param fingerprint what is stored with the result, or null without an idempotency key
  * @param expectsDeclared whether the caller receives business exceptions as they are
  */
 record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.@Nullable Target target, ValueJson json,
-        @Nullable ListOrder order, boolean expectsDeclared, @Nullable MessageAttempt message) {
+        ReplyGate.@Nullable Fingerprint fingerprint, boolean expectsDeclared, @Nullable MessageAttempt message) {
 
     /** Begins the description of a failure that has left a commit. */
     private static final String AFTER_COMMIT = "the call failed after a commit: ";
 
     CallResult resultOf(@Nullable Object value) {
-        CallResult result = (this.target == null || this.message != null) ? new CallResult.Shared(null)
-                : CallResult.of(value, this.target.reply(), this.json);
+        if (this.target == null || this.message != null) {
+            return new CallResult.Shared(null);
+        }
+        // The caller of ask declares the type of its reply.
+        CallResult result = (!this.method.equals(ChildMethods.RECEIVE)
+                && UntypedNumbers.losesClass(value, this.target.reply()))
+                        ? CallResult.Failed.of(Reason.NOT_SERIALIZABLE, "the reply " + UntypedNumbers.PROBLEM)
+                        : CallResult.of(value, this.target.reply(), this.json);
         return (result instanceof CallResult.Failed(CallMessage.Failure failure) && this.unit.hasState())
                 ? CallResult.Failed.of(failure.reason(), AFTER_COMMIT + failure.text()) : result;
     }
@@ -41,14 +47,15 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
     byte @Nullable [] encode(CallResult result) {
         boolean stopped = result instanceof CallResult.Failed failed
                 && failed.failure().reason() == Reason.CHILD_STOPPED;
-        return (this.order != null && !stopped)
-                ? this.order.appendTo(ReplyGate.encode(result, this.json)).getBytes(StandardCharsets.UTF_8) : null;
+        return (this.fingerprint != null && !stopped)
+                ? this.fingerprint.appendTo(ReplyGate.encode(result, this.json)).getBytes(StandardCharsets.UTF_8)
+                : null;
     }
 
     /** Return whether ending the call may wait for the store. */
     boolean mayWait() {
         ChildState state = this.unit.child().state();
-        return this.order != null || this.message != null || this.unit.transaction().isDeleting()
+        return this.fingerprint != null || this.message != null || this.unit.transaction().isDeleting()
                 || state != null && state.isPending();
     }
 

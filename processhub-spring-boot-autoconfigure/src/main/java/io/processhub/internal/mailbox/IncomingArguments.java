@@ -1,6 +1,7 @@
 package io.processhub.internal.mailbox;
 
 import java.lang.reflect.Type;
+import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.json.SharedValues;
 import io.processhub.internal.json.ValueJson;
@@ -71,7 +72,7 @@ public sealed interface IncomingArguments {
 
         @Override
         public @Nullable Object[] values(Type[] types) {
-            return fit(types) ? this.live : this.json.readAll(text(), types, false);
+            return fit(types) ? this.live : this.json.readAll(text(), types, () -> false);
         }
 
         private boolean fit(Type[] types) {
@@ -89,18 +90,19 @@ public sealed interface IncomingArguments {
     }
 
     /**
-     * Arguments that are serialized as JSON. Those of a stored message are read whole or
-     * not at all.
+     * Arguments that are serialized as JSON.
+     *
+     * @param waits whether a field that this release does not know makes them unreadable
      */
-    record Serialized(String text, ValueJson json, boolean stored) implements IncomingArguments {
+    record Serialized(String text, ValueJson json, BooleanSupplier waits) implements IncomingArguments {
 
         public Serialized(String text, ValueJson json) {
-            this(text, json, false);
+            this(text, json, () -> false);
         }
 
         @Override
         public @Nullable Object[] values(Type[] types) {
-            return this.json.readAll(this.text, types, this.stored);
+            return this.json.readAll(this.text, types, this.waits);
         }
 
     }

@@ -157,7 +157,7 @@ abstract sealed class InvocationExecution extends MailboxExecution permits CallE
             return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
                     "the call was interrupted because the child was stopped" + interruptNote()));
         }
-        return outcome.threw(thrown, interruptNote());
+        return outcome.threw(thrown, interruptNote() + Authentications.adviceFor(thrown));
     }
 
 }

@@ -9,7 +9,6 @@ import java.util.function.BooleanSupplier;
 import io.processhub.ChildKey;
 import io.processhub.MessagePostponedException;
 import io.processhub.internal.chain.Kind;
-import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.transaction.MessageOutbox;
@@ -77,12 +76,11 @@ public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<
 
     }
 
-    public static MessageAttempt of(StoredMessage message, ValueJson json, Map<String, String> context,
+    public static MessageAttempt of(StoredMessage message, IncomingArguments args, Map<String, String> context,
             MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout, boolean urgent) {
         context.put(DeclaredExceptions.CONTEXT_ENTRY, "");
-        return new MessageAttempt(message, new IncomingArguments.Serialized(message.call().args(), json, true), context,
-                outbox, pending, timeout, new CompletableFuture<>(), new AtomicReference<@Nullable FailureSummary>(),
-                new Cancellation(), urgent);
+        return new MessageAttempt(message, args, context, outbox, pending, timeout, new CompletableFuture<>(),
+                new AtomicReference<@Nullable FailureSummary>(), new Cancellation(), urgent);
     }
 
     @Override

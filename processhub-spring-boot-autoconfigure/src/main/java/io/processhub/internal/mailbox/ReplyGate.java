@@ -38,6 +38,11 @@ import tools.jackson.databind.JsonNode;
  */
 public final class ReplyGate {
 
+    private static final CallResult NEEDS_STATE = new CallResult.Failed(new CallMessage.Failure(Reason.NOT_SUPPORTED,
+            "the call was not executed, because an idempotency key is committed together with a State, and the child has none."
+                    + " Give it a State constructor parameter, which continues from the stored state of a Handover",
+            ChildStateException.class.getName(), null, true, false));
+
     private final Supplier<StateBinding> child;
 
     private final InstantSource clock;
@@ -127,18 +132,16 @@ public final class ReplyGate {
             call.fail(Reason.OVERLOADED, "The call was rejected and not executed. " + rejection);
             return null;
         }
-        Fingerprint arguments = (message == null && key != null && current instanceof TransactionalState)
-                ? Fingerprint.of(call.args(), methods.find(call.method())) : Fingerprint.NONE;
+        Fingerprint arguments = (key != null) ? Fingerprint.of(call.args(), target, key.caller()) : null;
         Trigger trigger = (message != null) ? admit(current, message)
-                : (key != null) ? admit(current, key, call, methods, arguments) : null;
+                : (key != null && arguments != null) ? admit(current, key, call, methods, arguments) : null;
         if (trigger == null && (message != null || key != null)) {
             return null;
         }
         UnitOfWork unit = (target == null) ? UnitOfWork.begin(current, call.method())
                 : current.begin(call.method().isEmpty() ? "receive" : call.method(), methods.isConcurrent(), trigger);
-        CallOutcome outcome = new CallOutcome(unit, this, call.method(), target, call.args().json(),
-                (key != null) ? arguments.order() : null, call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY),
-                message);
+        CallOutcome outcome = new CallOutcome(unit, this, call.method(), target, call.args().json(), arguments,
+                call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY), message);
         if (this.pipelined) {
             unit.pipeline(nextCall);
         }
@@ -167,11 +170,8 @@ public final class ReplyGate {
     private @Nullable Trigger admit(StateBinding current, IdempotencyKey key, Invocation call, ChildMethods methods,
             Fingerprint arguments) {
         ChildState state = current.state();
-        boolean transactional = current instanceof TransactionalState;
         if (state == null) {
-            call.fail(Reason.NOT_SUPPORTED,
-                    "the call was not executed: an idempotency key is stored with the state, so the"
-                            + " child must implement Handover or have a State, and have exactly one active replica");
+            call.reply(NEEDS_STATE);
             return null;
         }
         Instant now = this.clock.instant();
@@ -179,21 +179,25 @@ public final class ReplyGate {
                 key.identity(methods.stableName(call.method())), arguments.hash());
         Admission admission;
         try {
-            admission = state.keys()
-                .admit(new StateJournal.KeyedCall(key.hash(), receipt, key.retry(), transactional), now);
+            admission = state.keys().admit(new StateJournal.KeyedCall(key.hash(), receipt, key.retry()), now);
         }
         catch (ChildStateException ex) {
             call.reply(CallResult.Failed.notExecuted(Reason.CHILD_STOPPED,
                     "the call was not executed: " + ex.getMessage()));
             return null;
         }
-        switch (arguments.checkOrder(admission)) {
+        switch (arguments.check(admission)) {
             case Admission.Execute execute -> {
-                return new Trigger.Key(execute);
+                if (current instanceof TransactionalState) {
+                    return new Trigger.Key(execute);
+                }
+                // Such a child only repeats the replies that it has stored before.
+                state.change((journal) -> journal.release(execute));
+                call.reply(NEEDS_STATE);
             }
             case Admission.Replay replay -> call.reply(release(decode(replay.reply()), state::confirm));
             case Admission.Conflict _ -> call.reply(new CallResult.Failed(new CallMessage.Failure(Reason.NOT_SUPPORTED,
-                    "the idempotency key has been used with other arguments",
+                    "the idempotency key has been used with other arguments or by another user",
                     IdempotencyConflictException.class.getName())));
             case Admission.InProgress _ ->
                 call.fail(Reason.CHILD_STOPPED, "an earlier call with the same idempotency key is still executing");
@@ -226,29 +230,32 @@ public final class ReplyGate {
     /**
      * What an idempotency key is bound to.
      *
-     * @param hash a hash of the arguments, or 0 if they are not compared
+     * @param hash a hash of the arguments
+     * @param caller see {@link IdempotencyKey#caller}
      */
-    private record Fingerprint(long hash, ListOrder order) {
+    record Fingerprint(long hash, ListOrder order, long caller) {
 
-        static final Fingerprint NONE = new Fingerprint(0, ListOrder.NONE);
-
-        static Fingerprint of(IncomingArguments args, ChildMethods.@Nullable Target target) {
+        static Fingerprint of(IncomingArguments args, ChildMethods.@Nullable Target target, long caller) {
             if (target == null) {
-                return new Fingerprint(digest(""), ListOrder.NONE);
+                return new Fingerprint(digest(""), ListOrder.NONE, caller);
             }
             JsonNode tree = args.json().tree(args.text());
             return new Fingerprint(digest(CanonicalArguments.canonical(tree, target.types())),
-                    ListOrder.of(tree, target.types(), args.json()));
+                    ListOrder.of(tree, target.types(), args.json()), caller);
+        }
+
+        String appendTo(String reply) {
+            return this.order.appendTo(reply, this.caller);
         }
 
         private static long digest(String text) {
             return TextDigest.of(text).getMostSignificantBits() | 1;
         }
 
-        Admission checkOrder(Admission admission) {
-            boolean reordered = admission instanceof Admission.Replay replay
-                    && this.order.conflictsWith(new String(replay.reply(), StandardCharsets.UTF_8));
-            return reordered ? new Admission.Conflict() : admission;
+        Admission check(Admission admission) {
+            boolean differs = admission instanceof Admission.Replay replay
+                    && this.order.conflictsWith(new String(replay.reply(), StandardCharsets.UTF_8), this.caller);
+            return differs ? new Admission.Conflict() : admission;
         }
 
     }

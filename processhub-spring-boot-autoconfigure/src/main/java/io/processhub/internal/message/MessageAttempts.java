@@ -22,9 +22,11 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.RepeatedFailures;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.FailureSummary;
+import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.mailbox.MessageAttempt.Outcome;
 import io.processhub.internal.mailbox.MessageAttempt.Verdict;
+import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.state.ReceiverSettings;
 import io.processhub.internal.store.MessageChange;
@@ -75,6 +77,8 @@ final class MessageAttempts {
 
     private final Inboxes inboxes;
 
+    private final Cluster cluster;
+
     private final StatementLimit retryWrites = new StatementLimit();
 
     private final RepeatedFailures failures = new RepeatedFailures();
@@ -87,7 +91,8 @@ final class MessageAttempts {
     private volatile Set<String> suspected = Set.of();
 
     MessageAttempts(MessageCommits commits, MessageSettings settings, ValueJson json, Inboxes inboxes,
-            MessageStalls stalls, ReceiverActivity activity, MessageIncidents incidents) {
+            MessageStalls stalls, ReceiverActivity activity, MessageIncidents incidents, Cluster cluster) {
+        this.cluster = cluster;
         this.commits = commits;
         this.stalls = stalls;
         this.activity = activity;
@@ -136,6 +141,15 @@ final class MessageAttempts {
     private static Map<String, String> contextOf(StoredMessage message) {
         Map<String, String> context = MessageEncoder.contextOf(message);
         return (message.dueAt() != 0) ? TraceHeaders.withoutTrace(context) : context;
+    }
+
+    /**
+     * A message with an unknown field waits for its sender's release to arrive. Once the
+     * sender has left, that release may have been rolled back.
+     */
+    private IncomingArguments argumentsOf(StoredMessage message) {
+        return new IncomingArguments.Serialized(message.call().args(), this.json, () -> this.cluster
+            .mayHaveNode(MessageEncoder.contextOf(message).getOrDefault(MessageEncoder.NODE, "")));
     }
 
     Attempted execute(ChildMailbox mailbox, StoredMessage message, long readAt, Turn turn) {
@@ -349,7 +363,7 @@ final class MessageAttempts {
             this.message = message;
             this.turn = turn;
             this.readAt = readAt;
-            this.attempt = MessageAttempt.of(message.runningCopy(), MessageAttempts.this.json, contextOf(message),
+            this.attempt = MessageAttempt.of(message.runningCopy(), argumentsOf(message), contextOf(message),
                     MessageAttempts.this.commits, this::begin,
                     MessageAttempts.this.settings.timeoutOf(MessageAttempts.this.inboxes.typeOf(message.receiver())),
                     turn.urgent());

@@ -18,6 +18,7 @@ import io.processhub.internal.message.limit.Permits;
 import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.runtime.BackgroundWork;
+import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.MessageChange;
@@ -62,11 +63,13 @@ public final class MessageDelivery {
 
     private final MessageCommits commits;
 
+    private final Cluster cluster;
+
     public MessageDelivery(StateSettings settings, ValueJson json, Receivers receivers, BackgroundWork background,
             Members members, MessageIncidents incidents) {
         this.incidents = incidents;
         this.settings = settings;
-
+        this.cluster = members.cluster();
         this.queue = new ReceiverQueue(background, receivers, this::takeTurn);
         this.limits = new MessageLimits(settings.messages(), members, this::inboxes);
         Supplier<MessageStore> store = () -> MessageCommits.requireDatabase(settings).messages();
@@ -80,7 +83,7 @@ public final class MessageDelivery {
         this.inspector = new MessageInspector(receivers, this.inboxes, this.limits, permits, this.activity);
         this.stalls = new MessageStalls(this.inboxes, this.inspector, this.activity);
         this.attempts = new MessageAttempts(this.commits, settings.messages(), json, this.inboxes, this.stalls,
-                this.activity, incidents);
+                this.activity, incidents, this.cluster);
         this.turns = new ReceiverTurns(receivers, this.inboxes, this.attempts, this.activity, this.limits, this.commits,
                 members.view());
         this.limitedTurns = new LimitedTurns(this.limits,
@@ -100,7 +103,7 @@ public final class MessageDelivery {
     }
 
     public MessageSender createSender(String hubId, ValueJson json, ChildObserver observer) {
-        return new MessageSender(hubId, this.commits, this.backlogLimit, this.settings, json, observer);
+        return new MessageSender(hubId, this.commits, this.backlogLimit, this.settings, json, observer, this.cluster);
     }
 
     public MessageLimits limits() {

@@ -18,6 +18,7 @@ import java.util.function.Function;
 
 import io.processhub.ChildKey;
 import io.processhub.HubMessage;
+import io.processhub.internal.json.UntypedNumbers;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.store.Lane;
@@ -52,6 +53,9 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
     private static final String GROUP = StoredGroup.ENTRY;
 
     private static final String PRIORITY = "message-priority";
+
+    /** The entry that has the sender's node, whose release may be newer. */
+    static final String NODE = "message-node";
 
     private record Recorded(Method method, @Nullable Object[] args) {
     }
@@ -115,6 +119,9 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
     }
 
     private String arguments(@Nullable Object[] args, Type[] types) {
+        if (UntypedNumbers.losesClass(args, types)) {
+            throw new IllegalArgumentException("An argument of the message " + UntypedNumbers.PROBLEM);
+        }
         try {
             String text = this.json.writeAllStored(args, types);
             int size = text.getBytes(StandardCharsets.UTF_8).length;
@@ -122,7 +129,7 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
                 throw new IllegalArgumentException("The arguments of the message are too large: " + size
                         + " bytes (expected: at most " + this.maxSize + ", which is processhub.messages.max-size)");
             }
-            this.json.readAll(text, types, true);
+            this.json.readAll(text, types, () -> true);
             return text;
         }
         catch (JacksonException ex) {

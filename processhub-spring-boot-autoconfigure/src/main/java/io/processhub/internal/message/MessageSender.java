@@ -1,5 +1,6 @@
 package io.processhub.internal.message;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +14,7 @@ import io.processhub.ProcessHubOperations;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildObserver;
+import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.EventLoops;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.Lane;
@@ -32,7 +34,7 @@ import io.processhub.runtime.NotStoredException;
  * Thread-safe.
  */
 public record MessageSender(String hubId, MessageCommits commits, BacklogLimit backlogLimit, StateSettings settings,
-        ValueJson json, ChildObserver observer) {
+        ValueJson json, ChildObserver observer, Cluster cluster) {
 
     /**
      * Outside a child, each thread is a sender, so that its messages keep their order. A
@@ -79,11 +81,13 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
     private Map<String, String> context(StoredMessage.Invocation call, String sender) {
         ChildObserver.ObservedCall observed = this.observer.send(this.hubId, ChildKey.of(call.receiver()),
                 call.method());
-        if (observed == null) {
-            return Map.of();
+        Map<String, String> context = new HashMap<>(Map.of(MessageEncoder.NODE, this.cluster.node()));
+        if (observed != null) {
+            observed.ending().end(null);
+            context.putAll(
+                    continuesLoop(call, sender) ? TraceHeaders.withoutTrace(observed.context()) : observed.context());
         }
-        observed.ending().end(null);
-        return continuesLoop(call, sender) ? TraceHeaders.withoutTrace(observed.context()) : observed.context();
+        return context;
     }
 
     /**

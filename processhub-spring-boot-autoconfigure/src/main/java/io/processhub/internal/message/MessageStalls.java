@@ -195,7 +195,10 @@ public final class MessageStalls {
         Map<Cause, Waiting> counts = new EnumMap<>(Cause.class);
         for (int i = 0; i < page.size(); i++) {
             MessageWait one = waits.get(i);
-            counts.merge(one.cause(),
+            AttemptNote note = AttemptNote.find(page.get(i).message());
+            // Such a message is ready or running for a moment at each of its attempts.
+            boolean unsupported = note != null && note.cause() == Cause.RELEASE && one.pause() == null;
+            counts.merge(unsupported ? Cause.RELEASE : one.cause(),
                     new Waiting(1, page.get(i).message().id(), one.nextAttemptAt(), one.blockedBy(), one.limit()),
                     Waiting::plus);
         }

@@ -24,6 +24,12 @@ public interface Cluster {
     /** Stop listening. Messages to this node are dropped from now on. */
     void close();
 
+    /** Return the name of this node, which no later one has. */
+    String node();
+
+    /** Return whether a node, even one that only calls, is not known to have left. */
+    boolean mayHaveNode(String node);
+
     /** Return the address on which this node listens, as {@code host:port}. */
     String address();
 

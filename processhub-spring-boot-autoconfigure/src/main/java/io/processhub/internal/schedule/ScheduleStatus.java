@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.processhub.ChildRecord;
@@ -30,6 +31,15 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
     /** Ask all schedules of a hub, including those that only other members declare. */
     public static List<ScheduleStatus> of(ProcessHubOperations hub) {
         return records(hub).map((record) -> ask(hub, record)).toList().stream().map(CompletableFuture::join).toList();
+    }
+
+    /** Return a copy in which each error text has been replaced. */
+    public ScheduleStatus withErrors(UnaryOperator<@Nullable String> shown) {
+        Run last = this.lastRun;
+        return new ScheduleStatus(this.name, this.member, this.schedule, this.nextRun, this.running,
+                (last == null) ? null : new Run(last.scheduledTime(), last.startedAt(), last.member(), last.endedAt(),
+                        last.outcome(), shown.apply(last.error())),
+                shown.apply(this.unavailable), this.paused);
     }
 
     public static List<String> names(ProcessHubOperations hub) {

@@ -98,9 +98,6 @@ public final class KeyAdmission {
             if (admission != null) {
                 return admission;
             }
-            if (!call.transactional()) {
-                this.state.change(StateJournal::requireWrite);
-            }
             // A key has left the journal before the query could see it.
             this.state.confirm();
         }

@@ -2,9 +2,6 @@ package io.processhub.internal.state;
 
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -17,7 +14,6 @@ import io.processhub.internal.json.JsonStateSerializer.Reading;
 import io.processhub.internal.json.StateVersions;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.logging.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -41,8 +37,6 @@ public final class StateCodec {
 
     /** The classes for which unknown stored fields have been logged. */
     private final Set<Class<?>> warned = ConcurrentHashMap.newKeySet();
-
-    private final LogThrottle deletions = new LogThrottle(log);
 
     public StateCodec(StateSerializer serializer, int maxSize) {
         this.serializer = serializer;
@@ -179,7 +173,7 @@ public final class StateCodec {
         return read(key, bytes, type, true, (json, reading) -> {
             // Nulls alone are never a reason to reject a state.
             if (!reading.unknown().isEmpty()) {
-                keep(key, json, bytes, reading, json.serialize(reading.state(), type), type);
+                keep(json, bytes, reading, json.serialize(reading.state(), type), type);
             }
             onUnknown.run();
             reading.unknown().forEach((owner, names) -> {
@@ -202,7 +196,7 @@ public final class StateCodec {
         }
         byte[] bytes;
         try {
-            bytes = keep(key, json, stored, json.read(stored, type, true), next, type);
+            bytes = keep(json, stored, json.read(stored, type, true), next, type);
         }
         catch (Exception | LinkageError | StackOverflowError ex) {
             throw new ChildStateException(key, "the change was not saved: " + FailureText.of(ex), ex);
@@ -210,18 +204,10 @@ public final class StateCodec {
         return requireSize(key, bytes);
     }
 
-    private byte[] keep(ChildKey key, JsonStateSerializer json, byte[] stored, Reading reading, byte[] next, Type type)
+    private static byte[] keep(JsonStateSerializer json, byte[] stored, Reading reading, byte[] next, Type type)
             throws IOException {
         try {
-            Map<String, List<String>> deleted = new LinkedHashMap<>();
-            byte[] bytes = json.keepUnknownFields(stored, reading, next, type, deleted);
-            if (!deleted.isEmpty()) {
-                this.deletions.warn(List.of(type, Set.copyOf(deleted.values())),
-                        "Child {} replaces or removes objects with fields that this release does not have ({} in all). The write"
-                                + " deletes those fields, including {}. An object keeps them if its property 'id' is unchanged.",
-                        key, deleted.size(), deleted.entrySet().stream().limit(10).toList());
-            }
-            return bytes;
+            return json.keepUnknownFields(stored, reading, next, type);
         }
         catch (IllegalStateException ex) {
             throw new IllegalStateException(describe(reading) + ". At least one of them cannot be kept, because "

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
@@ -37,12 +36,6 @@ public final class StateJournal {
     /** The idempotency keys of the calls that are executing. */
     private Set<UUID> running = Collections.emptySet();
 
-    /**
-     * The receipts of calls that were cut short before they saved anything. Such a call
-     * may have changed the bean, so they are stored with the next state that differs.
-     */
-    private Map<UUID, Receipt> cutShort = Collections.emptyMap();
-
     /** Counts the changes of the state and the alarm. */
     private long changes;
 
@@ -66,12 +59,6 @@ public final class StateJournal {
     private boolean deleted;
 
     private boolean staged;
-
-    /**
-     * Whether replies have been recorded for idempotency keys since the data was last
-     * encoded for writing.
-     */
-    private boolean unwrittenReceipts;
 
     private IdempotencyReceipts receipts;
 
@@ -104,9 +91,8 @@ public final class StateJournal {
      *
      * @param receipt what to store for the call, without a reply
      * @param retry whether the hub has sent the call before
-     * @param transactional whether a call's transaction stores the key
      */
-    public record KeyedCall(UUID hash, Receipt receipt, boolean retry, boolean transactional) {
+    public record KeyedCall(UUID hash, Receipt receipt, boolean retry) {
     }
 
     /** One atomic write. */
@@ -116,8 +102,8 @@ public final class StateJournal {
     /** What to do with a call that has an idempotency key. */
     public sealed interface Admission {
 
-        /** Execute the call, then pass this value to {@link StateJournal#finish}. */
-        record Execute(UUID key, long changesBefore, Receipt receipt) implements Admission {
+        /** Execute the call, then pass this value to {@link StateJournal#release}. */
+        record Execute(UUID key, Receipt receipt) implements Admission {
         }
 
         /** The key has been used with other arguments. */
@@ -184,7 +170,7 @@ public final class StateJournal {
 
     /**
      * Undo what a failed call or callback did to the alarm. If it saved no state either,
-     * it counts as having changed nothing, so a retry executes it again.
+     * it counts as having changed nothing.
      */
     public void restoreAlarm(long changesBefore, @Nullable Instant alarm) {
         if (isAlarmReplacedSince(changesBefore) && !this.deleted) {
@@ -210,10 +196,7 @@ public final class StateJournal {
      * @return the bytes to write, or {@code null} if nothing has changed
      */
     public byte @Nullable [] export(byte @Nullable [] state) {
-        if (state != null && isUnsaved(state)) {
-            return checkpoint(state);
-        }
-        return (this.unwrittenReceipts && !isEmpty()) ? encode() : null;
+        return (state != null && isUnsaved(state)) ? checkpoint(state) : null;
     }
 
     public void save(byte[] state) {
@@ -301,10 +284,6 @@ public final class StateJournal {
     }
 
     private void setState(byte @Nullable [] state) {
-        if (!this.cutShort.isEmpty() && !Arrays.equals(state, state())) {
-            this.cutShort.forEach(this.receipts::put);
-            this.cutShort.clear();
-        }
         this.envelope.setState(state);
         this.baseline = state;
         this.lastStateChange = this.changes + 1;
@@ -375,7 +354,6 @@ public final class StateJournal {
 
     private byte[] encode() {
         this.envelope.setWrittenAt(this.deleted ? 0 : this.writeTime.getAsLong());
-        this.unwrittenReceipts = false;
         return content();
     }
 
@@ -404,57 +382,20 @@ public final class StateJournal {
             // only have come from a commit.
             // The child's previous member may have crashed before its own write was
             // confirmed.
-            this.staged |= !(call.transactional() && this.receipts.hasTable());
+            this.staged |= !this.receipts.hasTable();
             return new Admission.Replay(receipt.reply());
         }
         if (receipt != null
                 || call.retry() && !this.receipts.hasTable() && this.envelope.mayHaveEvicted(begun.sentAt())) {
             return new Admission.Unknown();
         }
-        if (!call.transactional()) {
-            // A write during the call may store the call's changes, and must then also
-            // store
-            // the key, so that a retry does not repeat them.
-            this.receipts.put(key, begun);
-        }
         this.running = LazyCollections.with(this.running, key);
-        this.cutShort = LazyCollections.without(this.cutShort, key);
-        return new Admission.Execute(key, this.changes, begun);
+        return new Admission.Execute(key, begun);
     }
 
-    /** Record that a transactional call has ended. */
+    /** Record that a call has ended. */
     public void release(Admission.Execute call) {
         this.running = LazyCollections.without(this.running, call.key());
-    }
-
-    /**
-     * Record the reply to a call. If the call made a change that requires a confirmation,
-     * the reply is confirmed with it.
-     * @param reply the encoded reply, or {@code null} if the call was interrupted by a
-     * stop
-     * @param repeatable whether a retry may execute the call again if it changed nothing
-     * @return the bytes to write without a confirmation, or {@code null} if there are
-     * none
-     */
-    public byte @Nullable [] finish(Admission.Execute call, byte @Nullable [] reply, boolean repeatable) {
-        this.running = LazyCollections.without(this.running, call.key());
-        Receipt begun = this.envelope.receipt(call.key());
-        boolean changed = this.changes > call.changesBefore();
-        if (begun == null || repeatable && !changed) {
-            if (begun != null) {
-                this.receipts.remove(call.key(), begun);
-            }
-            if (begun != null && reply == null) {
-                this.cutShort = LazyCollections.with(this.cutShort, call.key(), begun);
-            }
-            return null;
-        }
-        this.receipts.put(call.key(), begun.withReply(reply));
-        this.unwrittenReceipts = true;
-        this.staged |= this.lastStaged > call.changesBefore();
-        // If the call only saved a checkpoint, write again, because that checkpoint
-        // contains the idempotency key but not the reply.
-        return (changed && !this.staged) ? encode() : null;
     }
 
 }

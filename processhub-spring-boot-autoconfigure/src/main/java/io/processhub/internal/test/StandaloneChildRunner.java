@@ -304,8 +304,9 @@ public final class StandaloneChildRunner {
 
     CompletableFuture<MessageAttempt.Outcome> deliver(StoredMessage message, MessageOutbox outbox,
             Consumer<Cancellation> beforeStart) {
-        MessageAttempt attempt = MessageAttempt.of(message, this.json, MessageEncoder.contextOf(message), outbox,
-                () -> true, null, false);
+        MessageAttempt attempt = MessageAttempt.of(message,
+                new IncomingArguments.Serialized(message.call().args(), this.json), MessageEncoder.contextOf(message),
+                outbox, () -> true, null, false);
         beforeStart.accept(attempt.cancellation());
         deliver(List.of(attempt));
         return attempt.outcome();

@@ -30,6 +30,7 @@ import io.processhub.ChildPausedException;
 import io.processhub.HubNotRunningException;
 import io.processhub.IdempotencyConflictException;
 import io.processhub.internal.json.DeclaredTypes;
+import io.processhub.internal.json.UntypedNumbers;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.runtime.EventLoops;
 import org.jspecify.annotations.Nullable;
@@ -230,6 +231,11 @@ public final class ChildClient implements InvocationHandler {
         }
         // The last argument of a suspend function is its continuation.
         int count = signature.parameters().length;
+        if (UntypedNumbers.losesClass(args, signature.parameters())) {
+            return CompletableFuture
+                .failedFuture(new ChildCallException(this.key, ChildCallException.Reason.NOT_SERIALIZABLE,
+                        "child '" + this.key + "': an argument " + UntypedNumbers.PROBLEM, null, true, false));
+        }
         return this.calls.call(this.key, signature, (args.length > count) ? Arrays.copyOf(args, count) : args,
                 timeout(target));
     }
@@ -280,7 +286,7 @@ public final class ChildClient implements InvocationHandler {
 
     private static boolean isNotSupported(Throwable failure) {
         return failure instanceof ChildCallException call && call.reason() == ChildCallException.Reason.NOT_SUPPORTED
-                && !(call instanceof IdempotencyConflictException)
+                && call.thrown() == null && !(call instanceof IdempotencyConflictException)
                 || failure instanceof CompletionException && failure.getCause() != null
                         && isNotSupported(failure.getCause());
     }

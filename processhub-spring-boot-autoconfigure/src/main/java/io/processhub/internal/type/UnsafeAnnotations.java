@@ -3,6 +3,8 @@ package io.processhub.internal.type;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.processhub.internal.runtime.HubStartException;
@@ -19,6 +21,15 @@ import org.springframework.util.ReflectionUtils;
 /** Rejects Spring annotations that break the isolation of children. */
 final class UnsafeAnnotations {
 
+    private static final String JCACHE = "javax.cache.annotation.";
+
+    private static final Set<String> CACHE_WRITES = Set.of(Cacheable.class.getName(), CachePut.class.getName(),
+            JCACHE + "CacheResult", JCACHE + "CachePut");
+
+    /** Finds the property {@code target} of an expression's root, but not its class. */
+    private static final Pattern TARGET = Pattern
+        .compile("(#root\\??\\.|(?<![\\w#@.]))(target\\b|getTarget\\(\\))(?!\\??\\.(class|getClass)\\b)");
+
     private UnsafeAnnotations() {
     }
 
@@ -28,15 +39,13 @@ final class UnsafeAnnotations {
             MergedAnnotations inherited = Modifier.isPublic(method.getModifiers()) && !method.isDefault()
                     ? annotations(method.getDeclaringClass()) : own;
             String name = type.getName() + "." + method.getName();
-            boolean hasGenerator = hasText(annotations(type).get(CacheConfig.class), "keyGenerator");
             Stream.of(own, inherited)
                 .flatMap(UnsafeAnnotations::cacheWrites)
-                .filter((annotation) -> !hasGenerator && !hasText(annotation, "key")
-                        && !hasText(annotation, "keyGenerator"))
+                .filter((annotation) -> !isPerChild(annotation, annotations(type)))
                 .forEach((annotation) -> {
                     throw new HubStartException("@" + annotation.getType().getSimpleName() + " on " + name
-                            + " has no key. All children of this type share the cache, so one child would receive another's result.",
-                            "Move the method to a singleton bean that takes the child's ID. Alternatively, give the class a public getId() method,"
+                            + " has no key that identifies the child. All children of this type share the cache, so one child would receive another's result.",
+                            "Move the method to a singleton bean that takes the child's ID. Alternatively, name a key generator that uses the target, or give the class a public getId() method"
                                     + " and add a key with the ID and all arguments, as in key = \"{#root.target.id, #p0}\".");
                 });
             if (own.isPresent(Async.class) || inherited.isPresent(Async.class)) {
@@ -52,10 +61,24 @@ final class UnsafeAnnotations {
     }
 
     private static Stream<MergedAnnotation<?>> cacheWrites(MergedAnnotations annotations) {
-        return Stream.concat(Stream.concat(annotations.stream(Cacheable.class), annotations.stream(CachePut.class)),
-                annotations.stream(Caching.class)
-                    .flatMap((group) -> Stream.concat(Stream.of(group.getAnnotationArray("cacheable", Cacheable.class)),
-                            Stream.of(group.getAnnotationArray("put", CachePut.class)))));
+        return annotations.stream().flatMap((annotation) -> {
+            if (annotation.getType().equals(Caching.class)) {
+                return Stream.concat(Stream.of(annotation.getAnnotationArray("cacheable", Cacheable.class)),
+                        Stream.of(annotation.getAnnotationArray("put", CachePut.class)));
+            }
+            return CACHE_WRITES.contains(annotation.getType().getName()) ? Stream.of(annotation) : Stream.empty();
+        });
+    }
+
+    /** Spring ignores the class's key generator if a method has a key. */
+    private static boolean isPerChild(MergedAnnotation<?> write, MergedAnnotations ofClass) {
+        if (write.getType().getName().startsWith(JCACHE)) {
+            return Stream.of(write, ofClass.get(JCACHE + "CacheDefaults"))
+                .anyMatch((one) -> one.isPresent() && one.hasNonDefaultValue("cacheKeyGenerator"));
+        }
+        return hasText(write, "key")
+                ? TARGET.matcher(write.getString("key").replaceAll("'[^']*'|\"[^\"]*\"|\\s", "")).find()
+                : hasText(write, "keyGenerator") || hasText(ofClass.get(CacheConfig.class), "keyGenerator");
     }
 
     private static boolean hasText(MergedAnnotation<?> annotation, String attribute) {

@@ -99,9 +99,9 @@ class HubEndpointClusterTest {
         JsonNode parked = CLUSTER.readOnly().get(HUB + "/child?id=parked").body();
         assertThat(parked.at("/replicas/0/restarts").asInt()).isPositive();
         assertThat(parked.at("/replicas/0/error").asString()).contains("after 1 restart within 10 min: ",
-                "as it should");
+                "IllegalStateException");
         assertThat(parked.path("why").asString()).contains("it is parked because it failed too often")
-            .contains("as it should");
+            .contains("IllegalStateException");
     }
 
     @Test

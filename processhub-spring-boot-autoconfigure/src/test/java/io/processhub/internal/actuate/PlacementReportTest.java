@@ -22,7 +22,8 @@ class PlacementReportTest {
         Claim.Problem problem = Suspicions.of(condition, new MemberId("lost"));
         Claim claim = new Claim(new MemberId("holder"), 1, Role.ACTIVE, state, 1, problem);
 
-        assertThat(PlacementReport.explainState(claim)).endsWith(problem.error()).doesNotContain("failed too often");
+        assertThat(PlacementReport.explainState(claim, claim.error())).endsWith(problem.error())
+            .doesNotContain("failed too often");
     }
 
 }

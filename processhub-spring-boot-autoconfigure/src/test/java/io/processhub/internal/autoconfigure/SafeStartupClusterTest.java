@@ -152,7 +152,7 @@ class SafeStartupClusterTest {
             .withMessageContaining(IN_MEMORY);
         assertThat(deposit(hub)).isOne();
         this.applications.close();
-        assertThat(start(sources, IN_MEMORY).entity(Wallet.class, "1", keyed).deposit()).isOne();
+        assertThat(start(WALLETS, IN_MEMORY).entity(Wallet.class, "1", keyed).deposit()).isOne();
     }
 
     /** The member only advertises this address, which is reserved for documentation. */

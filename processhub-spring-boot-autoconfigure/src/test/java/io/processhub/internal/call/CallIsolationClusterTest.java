@@ -42,6 +42,7 @@ import org.springframework.security.core.authority.AuthorityUtils;
 import org.springframework.security.core.context.SecurityContextHolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** A child's code sees its own caller's propagated context and nothing else. */
@@ -100,6 +101,7 @@ class CallIsolationClusterTest {
                 AccountApi account = member.hub().client(AccountApi.class, "a");
                 assertThat(as(user("ROLE_ADMIN"), account::close))
                     .isEqualTo("AuthenticationCredentialsNotFoundException");
+                assertThatThrownBy(account::close).hasMessageContaining("processhub.calls.propagate-authentication");
             }
         }
     }

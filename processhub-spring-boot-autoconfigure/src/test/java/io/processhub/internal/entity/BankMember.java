@@ -6,13 +6,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.processhub.CallOptions;
-import io.processhub.ChildContext;
 import io.processhub.ChildLifecycle;
-import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.HubScheduled;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.ScheduledRun;
+import io.processhub.State;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.support.CommandServer;
 
@@ -47,36 +46,16 @@ final class BankMember {
     }
 
     @HubProcess(value = "wallet", idleTimeout = "${bank.idle}")
-    static class Wallet implements WalletApi, Handover<Balance>, ChildLifecycle {
-
-        private final ChildContext<Void> child;
-
-        private Balance balance = new Balance(0, 0);
-
-        Wallet(ChildContext<Void> child) {
-            this.child = child;
-        }
+    record Wallet(State<Balance> state) implements WalletApi, ChildLifecycle {
 
         @Override
         public Balance deposit(long cents) {
-            this.balance = new Balance(this.balance.deposits() + 1, this.balance.cents() + cents);
-            this.child.save(this.balance);
-            return this.balance;
+            return this.state.update(new Balance(0, 0), (old) -> new Balance(old.deposits() + 1, old.cents() + cents));
         }
 
         @Override
         public Balance balance() {
-            return this.balance;
-        }
-
-        @Override
-        public Balance exportState() {
-            return this.balance;
-        }
-
-        @Override
-        public void importState(Balance state) {
-            this.balance = state;
+            return this.state.orElse(new Balance(0, 0));
         }
 
         @Override

@@ -15,9 +15,13 @@ import java.util.stream.LongStream;
 import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
+import io.processhub.ChildContext;
 import io.processhub.ChildError;
 import io.processhub.ChildSpec;
+import io.processhub.Concurrent;
+import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.State;
 import io.processhub.internal.entity.Wallets.CartApi;
 import io.processhub.internal.entity.Wallets.Frozen;
 import io.processhub.internal.entity.Wallets.InsufficientFunds;
@@ -66,7 +70,7 @@ class EntityClusterTest {
 
     private final JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.url, "sa", ""));
 
-    private final ClusterTestKit cluster = TestApplications.kit(Wallets.class)
+    private final ClusterTestKit cluster = TestApplications.kit(Wallets.class, Vault.class, Jar.class, Pool.class)
         .properties("spring.datasource.url=" + this.url, "spring.datasource.username=sa",
                 "processhub.durability.store=jdbc", "processhub.durability.checkpoint-delay=1h",
                 "processhub.durability.cluster-settle=100ms", "processhub.max-state-size=1KB",
@@ -108,6 +112,14 @@ class EntityClusterTest {
 
     private Money entity(ProcessHubTemplate hub, String type, CallOptions options) {
         return hub.entity(Money.class, this.id, options.withEntityType(type));
+    }
+
+    private Savings savings(String type) {
+        return savings(hub(), type, CallOptions.defaults());
+    }
+
+    private Savings savings(ProcessHubTemplate hub, String type, CallOptions options) {
+        return hub.entity(Savings.class, this.id, options.withEntityType(type));
     }
 
     private String childId(String type) {
@@ -243,38 +255,39 @@ class EntityClusterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = { "wallet", "cart", "pot" })
+    @ValueSource(strings = { "vault", "jar", "pool" })
     void repeatedKeyGetsTheFirstReplyAfterPassivation(String type) {
-        Money first = entity(hub(), type, CallOptions.idempotent("a"));
+        Savings first = savings(hub(), type, CallOptions.idempotent("a"));
         assertThat(first.deposit(5)).isEqualTo(5);
         assertThat(first.depositLater(1).join()).isEqualTo(6);
-        assertThat(entity(hub(), type, CallOptions.idempotent("b")).deposit(5)).isEqualTo(11);
+        assertThat(savings(hub(), type, CallOptions.idempotent("b")).deposit(5)).isEqualTo(11);
         passivate(type);
         assertThat(first.deposit(5)).isEqualTo(5);
         assertThat(first.depositLater(1).join()).isEqualTo(6);
-        assertThat(entity(type).balance()).isEqualTo(11);
+        assertThat(savings(type).balance()).isEqualTo(11);
     }
 
     @Test
     void concurrentDuplicateWaitsForTheFirstReply() {
-        Money keyed = entity(hub(), "pot", CallOptions.idempotent("a"));
-        CompletableFuture<Void> blocker = this.probe.block(event("deposit", "pot"));
+        Savings keyed = savings(hub(), "pool", CallOptions.idempotent("a"));
+        CompletableFuture<Void> blocker = this.probe.block(event("deposit", "pool"));
         CompletableFuture<Long> first = async(() -> keyed.deposit(5));
-        soon().until(() -> this.probe.count(event("deposit", "pot")) == 1);
-        assertThatExceptionOfType(ChildCallException.class).isThrownBy(
-                () -> entity(hub(), "pot", CallOptions.idempotent("a").withTimeout(Duration.ofMillis(500))).deposit(5));
+        soon().until(() -> this.probe.count(event("deposit", "pool")) == 1);
+        assertThatExceptionOfType(ChildCallException.class)
+            .isThrownBy(() -> savings(hub(), "pool", CallOptions.idempotent("a").withTimeout(Duration.ofMillis(500)))
+                .deposit(5));
         CompletableFuture<Long> second = async(() -> keyed.deposit(5));
         blocker.complete(null);
-        assertThat(List.of(first.join(), second.join(), entity("pot").balance())).containsOnly(5L);
+        assertThat(List.of(first.join(), second.join(), savings("pool").balance())).containsOnly(5L);
     }
 
     @Tag("extended")
     @ParameterizedTest
-    @ValueSource(strings = { "wallet", "cart" })
+    @ValueSource(strings = { "vault", "jar" })
     void keyedCallIsRetriedThroughACrash(String type) {
-        assertThat(entity(type).deposit(5)).isEqualTo(5);
+        assertThat(savings(type).deposit(5)).isEqualTo(5);
         TestMember holder = this.cluster.awaitRunning(childId(type));
-        Money keyed = entity(other(holder).hub(), type,
+        Savings keyed = savings(other(holder).hub(), type,
                 CallOptions.idempotent("a").withTimeout(Duration.ofSeconds(30)));
         CompletableFuture<Void> blocker = this.probe.block(event("deposit", type));
         CompletableFuture<Long> call = async(() -> keyed.deposit(1));
@@ -284,26 +297,7 @@ class EntityClusterTest {
         blocker.complete(null);
         killed.join();
         passivate(type);
-        assertThat(entity(type).balance()).isEqualTo(6);
-    }
-
-    @Test
-    @Tag("variation")
-    void keyedCallThatSavedEarlyIsNotExecutedTwice() {
-        entity("wallet").balance();
-        TestMember holder = this.cluster.awaitRunning(childId("wallet"));
-        Money keyed = entity(other(holder).hub(), "wallet",
-                CallOptions.idempotent("a").withTimeout(Duration.ofSeconds(30)));
-        CompletableFuture<Void> blocker = this.probe.block(event("saved", "wallet"));
-        CompletableFuture<Long> call = async(() -> keyed.depositAndWait(1));
-        soon().until(() -> this.probe.count(event("saved", "wallet")) == 1);
-        CompletableFuture<Void> killed = CompletableFuture.runAsync(() -> this.cluster.kill(holder));
-        assertThat(call).failsWithin(Duration.ofSeconds(40))
-            .withThrowableThat()
-            .withMessageContaining("may have taken effect");
-        blocker.complete(null);
-        killed.join();
-        assertThat(entity("wallet").balance()).isOne();
+        assertThat(savings(type).balance()).isEqualTo(6);
     }
 
     @Test
@@ -323,10 +317,10 @@ class EntityClusterTest {
             assertThatExceptionOfType(Frozen.class).isThrownBy(() -> wallet.withdraw(-1))
                 .satisfies((ex) -> assertThat(ex.reasons).containsExactly("audit"));
         }
-        Money keyed = entity(hub(), "wallet", CallOptions.idempotent("a"));
+        Savings keyed = savings(hub(), "vault", CallOptions.idempotent("a"));
         assertThatExceptionOfType(InsufficientFunds.class).isThrownBy(() -> keyed.withdraw(3));
-        entity("wallet").deposit(10);
-        passivate("wallet");
+        savings("vault").deposit(10);
+        passivate("vault");
         assertThatExceptionOfType(InsufficientFunds.class).isThrownBy(() -> keyed.withdraw(3));
     }
 
@@ -351,15 +345,23 @@ class EntityClusterTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "wallet", "cart" })
-    void deletionRemovesStateAlarmAndKeys(String type) {
-        Money keyed = entity(hub(), type, CallOptions.idempotent("a"));
-        keyed.deposit(5);
+    void deletionRemovesStateAndAlarm(String type) {
+        entity(type).deposit(5);
         entity(type).wakeAt(this.probe.instant().plusSeconds(60));
         hub().deleteEntity(Money.class, this.id, CallOptions.defaults().withEntityType(type)).join();
         soon().until(() -> rows("ENTITY") == 0);
-        assertThat(keyed.deposit(1)).isOne();
+        assertThat(entity(type).deposit(1)).isOne();
         passivate(type);
         assertThat(entity(type).balance()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "vault", "jar" })
+    void deletionRemovesKeys(String type) {
+        Savings keyed = savings(hub(), type, CallOptions.idempotent("a"));
+        keyed.deposit(5);
+        hub().deleteEntity(Savings.class, this.id, CallOptions.defaults().withEntityType(type)).join();
+        assertThat(keyed.deposit(1)).isOne();
     }
 
     @Test
@@ -449,6 +451,85 @@ class EntityClusterTest {
             .until(() -> this.probe.count(event("alarm", "wallet")) == 1 && this.probe.count("alarm " + this.id) == 1);
         assertThat(entity("wallet").balance()).isEqualTo(1005);
         assertThat(hub().client(Money.class, this.id).balance()).isEqualTo(1005);
+    }
+
+    interface Savings {
+
+        long balance();
+
+        long deposit(long cents);
+
+        CompletableFuture<Long> depositLater(long cents);
+
+        long withdraw(long cents) throws InsufficientFunds;
+
+    }
+
+    /** Idempotency keys need a {@link State}. */
+    abstract static class Saver implements Savings {
+
+        private final String name;
+
+        private final State<Long> cents;
+
+        Saver(ChildContext<Void> child, State<Long> cents) {
+            this.name = child.key().value().replace("@entity/", "");
+            this.cents = cents;
+        }
+
+        @Override
+        public long balance() {
+            return this.cents.orElse(0L);
+        }
+
+        @Override
+        public long deposit(long cents) {
+            long total = this.cents.update(0L, (old) -> old + cents);
+            Wallets.probe.reach("deposit " + this.name);
+            return total;
+        }
+
+        @Override
+        public CompletableFuture<Long> depositLater(long cents) {
+            return async(() -> deposit(cents));
+        }
+
+        @Override
+        public long withdraw(long cents) throws InsufficientFunds {
+            if (cents > balance()) {
+                throw new InsufficientFunds(cents - balance());
+            }
+            return deposit(-cents);
+        }
+
+    }
+
+    @HubProcess(value = "vault", idleTimeout = "10m")
+    static class Vault extends Saver {
+
+        Vault(ChildContext<Void> child, State<Long> cents) {
+            super(child, cents);
+        }
+
+    }
+
+    @HubProcess(value = "jar", idleTimeout = "10m", durable = false)
+    static class Jar extends Saver {
+
+        Jar(ChildContext<Void> child, State<Long> cents) {
+            super(child, cents);
+        }
+
+    }
+
+    @Concurrent
+    @HubProcess(value = "pool", idleTimeout = "10m")
+    static class Pool extends Saver {
+
+        Pool(ChildContext<Void> child, State<Long> cents) {
+            super(child, cents);
+        }
+
     }
 
 }

@@ -47,6 +47,7 @@ import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.NetworkSwitch;
 import io.processhub.test.TestMember;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.PayloadApplicationEvent;
@@ -90,9 +92,18 @@ class PartitionedStateClusterTest {
         return member(index).context().getBean(HazelcastConfiguration.OWN, HazelcastInstance.class);
     }
 
+    /** Return a client that repeats a call whose child has stopped during a merge. */
     private Tills.Till till(int member, String id) {
-        return Tills.till(member(member).hub(), id.split("-")[0], id,
-                CallOptions.idempotent(UUID.randomUUID().toString()).withTimeout(TestApplications.LONG));
+        ProxyFactory proxy = new ProxyFactory(Tills.till(member(member).hub(), id.split("-")[0], id,
+                CallOptions.defaults().withTimeout(TestApplications.LONG)));
+        proxy.addAdvice((MethodInterceptor) (call) -> await().pollInSameThread()
+            .pollDelay(Duration.ZERO)
+            .ignoreExceptionsMatching((ex) -> ex instanceof ChildCallException failed
+                    && (failed.reason() == ChildCallException.Reason.CHILD_STOPPED
+                            || failed.reason() == ChildCallException.Reason.MEMBER_GONE))
+            .until(() -> ReflectionTestUtils.<Object>invokeMethod(call.getThis(), call.getMethod().getName(),
+                    call.getArguments()), (_) -> true));
+        return (Tills.Till) proxy.getProxy();
     }
 
     /** Start three members, and save 100 cents in 40 children of each type. */

@@ -3,7 +3,6 @@ package io.processhub.internal.entity;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.processhub.CallOptions;
@@ -26,8 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
-import org.springframework.security.core.context.SecurityContextHolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,7 +34,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("state")
 @Tag("entities")
 @Tag("transactions")
-@Tag("security")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("variation")
 class StateSafetyClusterTest {
@@ -48,8 +44,7 @@ class StateSafetyClusterTest {
 
     private final ClusterTestKit cluster = TestApplications.kit(Tills.class)
         .properties("spring.datasource.url=" + this.url, "spring.datasource.username=sa",
-                "processhub.durability.store=jdbc", "processhub.migration.cold-swap.handover=true",
-                "processhub.calls.propagate-authentication=true");
+                "processhub.durability.store=jdbc", "processhub.migration.cold-swap.handover=true");
 
     private String id = "";
 
@@ -72,10 +67,6 @@ class StateSafetyClusterTest {
             this.cluster.hub().start(ChildSpec.of(this.id, type, null)).join().orThrow();
         }
         return Tills.till(this.cluster.hub(), type, this.id, CallOptions.defaults().withTimeout(TestApplications.LONG));
-    }
-
-    private Tills.Till keyed() {
-        return Tills.till(this.cluster.hub(), this.type, this.id, CallOptions.idempotent("request"));
     }
 
     private String child() {
@@ -123,7 +114,7 @@ class StateSafetyClusterTest {
         Tills.Till till = storedAs(content);
         assertThat(till.cents()).isZero();
         move().join();
-        assertThat(keyed().cents()).isZero();
+        assertThat(till.cents()).isZero();
         passivate();
         assertThat(this.jdbc.queryForObject("select content from PROCESSHUB_ENTITY where child_key = ?", byte[].class,
                 child()))
@@ -166,14 +157,11 @@ class StateSafetyClusterTest {
         Tills.Till till = create(type);
         till.add(5);
         Tills.mailFails.add(this.id);
-        assertThatThrownBy(() -> keyed().add(100)).hasMessageContaining("mail server");
-        assertThat(keyed().add(100)).isEqualTo(105);
-        Tills.mailFails.add(this.id);
-        assertThatThrownBy(() -> keyed().addLater(100).join()).hasMessageContaining("mail server");
-        assertThat(keyed().addLater(100).join()).isEqualTo(205);
-        Tills.mailFails.add(this.id);
         assertThatThrownBy(() -> till.add(100)).hasMessageContaining("mail server");
-        assertThat(till.add(100)).as("without a key").isEqualTo(305);
+        assertThat(till.add(100)).isEqualTo(105);
+        Tills.mailFails.add(this.id);
+        assertThatThrownBy(() -> till.addLater(100).join()).hasMessageContaining("mail server");
+        assertThat(till.addLater(100).join()).isEqualTo(205);
     }
 
     @ParameterizedTest
@@ -202,35 +190,6 @@ class StateSafetyClusterTest {
         assertThat(till.cents()).isZero();
         Tills.probe.advance(Duration.ofSeconds(5));
         await().until(() -> till.cents() == 1);
-    }
-
-    @Test
-    void anotherUserDoesNotReceiveTheReplyForTheSameKey() {
-        create("durable").add(100);
-        assertThat(emptyAs("operator")).isEqualTo(100);
-        passivate();
-        assertThatThrownBy(() -> emptyAs("user")).hasMessageContaining("only operators");
-        assertThat(emptyAs("operator")).isEqualTo(100);
-    }
-
-    private long emptyAs(String user) {
-        SecurityContextHolder.getContext()
-            .setAuthentication(UsernamePasswordAuthenticationToken.authenticated(user, null, List.of()));
-        try {
-            return keyed().empty();
-        }
-        finally {
-            SecurityContextHolder.clearContext();
-        }
-    }
-
-    @Test
-    void keyOfAnUnsavedChangeSurvivesAMove() {
-        Tills.Till till = create("durable");
-        keyed().addUnsaved(5);
-        move().join();
-        keyed().addUnsaved(5);
-        assertThat(till.cents()).isEqualTo(5);
     }
 
     @Test

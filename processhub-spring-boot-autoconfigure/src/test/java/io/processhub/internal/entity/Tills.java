@@ -25,8 +25,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.security.access.AccessDeniedException;
-import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** An application whose children keep their state in the way that a new user would. */
@@ -91,8 +89,6 @@ class Tills {
         void wakeAt(Instant time);
 
         boolean hasAlarm();
-
-        long empty();
 
     }
 
@@ -159,15 +155,6 @@ class Tills {
         public void onAlarm() {
             this.child.setAlarm(probe.instant().plus(Duration.ofDays(1000)));
             add(1);
-        }
-
-        public long empty() {
-            if (!SecurityContextHolder.getContext().getAuthentication().getName().equals("operator")) {
-                throw new AccessDeniedException("only operators may empty a till");
-            }
-            long all = cents();
-            add(-all);
-            return all;
         }
 
         public synchronized Cash exportState() {

@@ -41,20 +41,20 @@ class CanonicalArgumentsTest {
         String trip = "{'stops':[2,1],'tags':[4,3]}";
         assertThat(text(trip, Trip.class)).isEqualTo("[{4 tags=[3, 4],5 stops=[1, 2]}]");
         ListOrder order = order(trip, Trip.class);
-        assertThat(order.conflictsWith("7")).isFalse();
+        assertThat(order.conflictsWith("7", 0)).isFalse();
         for (String reply : List.of("7", "null", "\"a \"", "[\"a\",null]")) {
-            assertThat(order.appendTo(reply)).isNotEqualTo(reply);
-            assertThat(ValueJson.PLAIN.read(order.appendTo(reply), Object.class))
+            assertThat(order.appendTo(reply, 0)).isNotEqualTo(reply);
+            assertThat(ValueJson.PLAIN.read(order.appendTo(reply, 0), Object.class))
                 .isEqualTo(ValueJson.PLAIN.read(reply, Object.class));
         }
     }
 
     @Test
     void retryMatchesInAVersionThatDeclaresOtherLists() {
-        String stored = order("{'stops':[2,1],'tags':[4,3]}", Trip.class).appendTo("7");
-        assertThat(order("{'stops':[2,1],'tags':[4,3]}", NewerTrip.class).conflictsWith(stored)).isFalse();
-        assertThat(order("{'tags':[3,4],'stops':[2,1],'added':null}", Trip.class).conflictsWith(stored)).isFalse();
-        assertThat(order("{'stops':[1,2],'tags':[4,3]}", Trip.class).conflictsWith(stored)).isTrue();
+        String stored = order("{'stops':[2,1],'tags':[4,3]}", Trip.class).appendTo("7", 0);
+        assertThat(order("{'stops':[2,1],'tags':[4,3]}", NewerTrip.class).conflictsWith(stored, 0)).isFalse();
+        assertThat(order("{'tags':[3,4],'stops':[2,1],'added':null}", Trip.class).conflictsWith(stored, 0)).isFalse();
+        assertThat(order("{'stops':[1,2],'tags':[4,3]}", Trip.class).conflictsWith(stored, 0)).isTrue();
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.processhub.internal.json;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +22,13 @@ import tools.jackson.databind.node.ObjectNode;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
  * Edits a state as the newer release would, so that each object carries its own secret.
  * The older release writes the same edits without the secrets, and must store the same
- * result. The operations alone determine which objects are replaced and lose theirs.
+ * result, unless an edit changes an object that has no identity.
  */
 @Tag("state")
 @Tag("upgrades")
@@ -44,7 +45,7 @@ class GeneratedUnknownFieldsTest {
     private static final int SLOTS = 14;
 
     @Test
-    void fieldsStayWithTheirObjectsUnlessThoseAreReplaced() {
+    void fieldsStayWithTheirObjectsOrTheWriteFails() {
         Seeds.run(1000, (seed) -> {
             Model model = new Model(seed);
             for (int slot = 0; slot < SLOTS; slot++) {
@@ -57,54 +58,50 @@ class GeneratedUnknownFieldsTest {
             for (int edits = model.random.nextInt(1, 5); edits > 0; edits--) {
                 model.edit(free.removeLast(), free.removeLast());
             }
-            assertKept(stored, model.state());
+            JsonNode next = model.state();
+            if (model.changedAnonymous) {
+                assertThatThrownBy(() -> write(stored, next)).hasMessageContaining("changes or replaces");
+            }
+            else if (!model.removed || !model.added) {
+                assertKept(stored, next);
+            }
+            else if (catchThrowable(() -> write(stored, next)) == null) {
+                // A removal and an addition may look like a change.
+                assertKept(stored, next);
+            }
         });
     }
 
     @Test
-    void oneFieldCanChangeAmongEqualObjects() {
+    void mapValueCanChangeAmongEqualObjects() {
         Seeds.run(200, (seed) -> {
             Model model = new Model(seed);
             for (int slot = 0; slot < SET; slot++) {
                 model.slots[slot] = model.create(model.random.nextInt(3), () -> model.random.nextInt(2));
             }
             JsonNode stored = model.state();
-            ObjectNode object = model.within(model.random.nextInt(LIST));
+            ObjectNode object = model.slots[model.random.nextInt(MAP, LIST)];
             object.put("a", 1 - object.path("a").asInt());
             assertKept(stored, model.state());
         });
     }
 
     @Test
-    void similarObjectsCanExchangePlacesUnlessTheyDifferInOneField() {
+    void similarObjectsCanExchangePlaces() {
         Seeds.run(200, (seed) -> {
             Model model = new Model(seed);
-            int objects = model.random.nextInt(2, SLOTS);
-            boolean oneField = model.random.nextBoolean();
-            for (int slot = 0; slot < objects; slot++) {
+            List<Integer> places = new ArrayList<>(
+                    IntStream.range(0, SLOTS).filter((slot) -> !Model.isInMap(slot)).boxed().toList());
+            for (int slot : places.subList(0, model.random.nextInt(2, places.size()))) {
                 ObjectNode object = model.create(1, () -> 0).put("@type", "GeneratedUnknownFieldsTest$Wrapper");
                 object.remove("id");
-                model.slots[slot] = object.put("a", model.unique()).put("b", oneField ? 0 : model.unique());
+                model.slots[slot] = object.put("a", model.unique());
             }
-            Collections.shuffle(Arrays.asList(model.slots), model.random);
             JsonNode stored = model.state();
-            @Nullable ObjectNode[] before = model.slots.clone();
-            Collections.shuffle(Arrays.asList(model.slots), model.random);
-            boolean exchanged = IntStream.range(0, LIST)
-                .anyMatch((i) -> before[i] != null && model.slots[i] != null && !before[i].equals(model.slots[i]));
-            if (oneField && exchanged) {
-                JsonNode written = write(stored, model.state());
-                // A map's key identifies its value. Elsewhere, a secret can only be
-                // deleted.
-                stored.path("map").forEachEntry((key, value) -> {
-                    JsonNode kept = written.path("map").asObject().remove(key);
-                    assertThat(kept == null || kept.path("secret").equals(value.path("secret"))).isTrue();
-                });
-                assertThat(ownersOfSecrets(stored)).containsAll(ownersOfSecrets(written));
+            for (int slot : places) {
+                model.swap(slot, places.get(model.random.nextInt(places.size())));
             }
-            else {
-                assertKept(stored, model.state());
-            }
+            assertKept(stored, model.state());
         });
     }
 
@@ -113,7 +110,7 @@ class GeneratedUnknownFieldsTest {
         Model model = new Model(Seeds.one());
         model.slots[0] = model.create(50, model::unique);
         ObjectNode stored = model.state();
-        model.within(0).put("a", model.unique());
+        model.slots[0].path("inner").path("inner").asObject().put("a", model.unique());
         ObjectNode next = model.state();
         List<ObjectNode> all = new ArrayList<>(
                 IntStream.range(0, 5000).mapToObj((_) -> model.create(0, model::unique)).toList());
@@ -122,14 +119,6 @@ class GeneratedUnknownFieldsTest {
         next.putArray("list").addAll(all.subList(0, 2500));
         next.putArray("set").addAll(all.subList(2500, 5000));
         assertKept(stored, next);
-    }
-
-    private static List<String> ownersOfSecrets(JsonNode state) {
-        return state.findParents("inner")
-            .stream()
-            .filter((one) -> one.has("secret"))
-            .map((one) -> one.path("a") + ":" + one.path("secret"))
-            .toList();
     }
 
     private static void assertKept(JsonNode stored, JsonNode expected) {
@@ -158,6 +147,12 @@ class GeneratedUnknownFieldsTest {
         final Random random;
 
         private int counter;
+
+        boolean changedAnonymous;
+
+        boolean added;
+
+        boolean removed;
 
         Model(long seed) {
             this.random = new Random(seed);
@@ -189,47 +184,30 @@ class GeneratedUnknownFieldsTest {
             if (this.slots[slot] == null) {
                 this.slots[slot] = create(this.random.nextInt(3), this::unique);
                 removeSecrets(this.slots[slot]);
+                this.added = true;
                 return;
             }
             switch (this.random.nextInt(8)) {
-                case 0 -> {
-                    ObjectNode object = within(slot);
-                    (object.has("id") ? List.of("id") : List.of("a", "b"))
-                        .forEach((name) -> object.put(name, unique()));
-                    if (object.has("id") || object != this.slots[slot] || !isInMap(slot)) {
-                        removeSecrets(object);
-                    }
+                case 0, 1, 2 -> {
+                    ObjectNode object = within(slot).put("a", unique());
+                    this.changedAnonymous |= !object.has("id") && !(object == this.slots[slot] && isInMap(slot));
                 }
-                case 1 -> {
-                    within(slot).put("a", unique());
-                    // Without an ID, this would be a change of the map's value.
-                    if (this.slots[slot].has("id") || !isInMap(slot) && !isInMap(other)) {
-                        replaceUnlessIdentified(slot);
+                case 3 -> {
+                    this.slots[slot] = null;
+                    this.removed = true;
+                }
+                default -> {
+                    // Without an ID, a value that takes another's key is its change.
+                    if (!isInMap(slot) && !isInMap(other) || this.slots[other] == null || this.slots[slot].has("id")
+                            || this.slots[other].has("id")) {
                         swap(slot, other);
                     }
-                    else if (slot >= LIST) {
-                        replaceUnlessIdentified(slot);
-                    }
                 }
-                case 2, 3 -> {
-                    within(slot).put("b", unique());
-                    if (slot >= LIST) {
-                        replaceUnlessIdentified(slot);
-                    }
-                }
-                case 4 -> this.slots[slot] = null;
-                default -> swap(slot, other);
             }
         }
 
         private static boolean isInMap(int slot) {
             return slot >= MAP && slot < LIST;
-        }
-
-        private void replaceUnlessIdentified(int slot) {
-            if (!this.slots[slot].has("id")) {
-                removeSecrets(this.slots[slot]);
-            }
         }
 
         private void swap(int slot, int other) {

@@ -169,9 +169,10 @@ class SealedSubtypesTest {
         ChildKey key = ChildKey.of("a");
         assertThat(states.read(key, states.write(key, value, type), type)).isEqualTo(value);
         assertThat(JSON.read(JSON.write(value, type), type)).isEqualTo(value);
-        assertThat(JSON.readAll(JSON.writeAllStored(new Object[] { value }, types), types, true))
+        assertThat(JSON.readAll(JSON.writeAllStored(new Object[] { value }, types), types, () -> true))
             .containsExactly(value);
-        assertThat(JSON.readAll(JSON.writeAll(new Object[] { value }, types), types, false)).containsExactly(value);
+        assertThat(JSON.readAll(JSON.writeAll(new Object[] { value }, types), types, () -> false))
+            .containsExactly(value);
     }
 
     interface Reporter {

@@ -11,7 +11,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.processhub.ChildContext;
 import io.processhub.ChildKey;
+import io.processhub.Handover;
 import io.processhub.HubEntity;
 import io.processhub.State;
 import io.processhub.internal.state.StateCodec;
@@ -19,14 +21,10 @@ import io.processhub.test.ChildTestKit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.util.StdConverter;
-
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,7 +48,6 @@ class UnknownFieldsTest {
             {n:1,x:null}                       | {n:2}                     | {n:2,x:null}
             {n:1,x:{a:[1.50,9007199254740993]}} | {n:2}                    | {n:2,x:{a:[1.50,9007199254740993]}}
             {n:1,x:1,gone:2}                   | {n:2}                     | {n:2,x:1}
-            {one:{v:1,x:1}}                    | {one:{v:2}}               | {one:{v:2,x:1}}
             {one:{v:1,x:1}}                    | {n:1}                     | {n:1}
             {one:{v:1,x:1}}                    | {list:[{v:1}]}            | {list:[{v:1,x:1}]}
             {map:{a:{v:1,x:1},b:{v:2,x:2}}}    | {map:{b:{v:3}}}           | {map:{b:{v:3,x:2}}}
@@ -63,19 +60,16 @@ class UnknownFieldsTest {
             {map:{a:{v:1,x:1},b:{v:2,x:2}}}    | {map:{a:{v:2},b:{v:2}}}   | {map:{a:{v:2,x:1},b:{v:2,x:2}}}
             {map:{id:{v:1,x:1},b:{v:2,x:2}}}   | {map:{id:{v:3},b:{v:4}}}  | {map:{id:{v:3,x:1},b:{v:4,x:2}}}
             {one:{v:1,x:1},list:[{v:1,x:2}]}   | {one:{v:1},list:[]}       | {one:{v:1,x:1},list:[]}
+            {one:{v:1,x:1}}                    | {one:{v:2},map:{a:{v:1}}} | {one:{v:2},map:{a:{v:1,x:1}}}
+            {one:{v:1,x:1},list:[{v:2,x:2}]}   | {one:{v:2},list:[]}       | {one:{v:2,x:2},list:[]}
+            {one:{v:1,x:null}}                 | {one:{v:2}}               | {one:{v:2,x:null}}
+            {map:{a:{v:1,x:1}}}                | {map:{b:{v:2}}}           | {map:{b:{v:2}}}
             {list:[null,{v:1,x:1}]}            | {list:[{v:1},null,null]}  | {list:[{v:1,x:1},null,null]}
             {map:{a:{v:1,x:1},b:{v:2,x:1}}}    | {map:{a:{v:2},b:{v:2}}}   | {map:{a:{v:2,x:1},b:{v:2,x:1}}}
             {list:[{v:1,x:null}]}              | {list:[{v:2}]}            | {list:[{v:2}]}
-            {shape:{@type:Circle,v:1,x:1}}     | {shape:{@type:Circle,v:2}} | {shape:{@type:Circle,v:2,x:1}}
             {shape:{@type:Circle,v:1,x:1}}     | {shape:{@type:Square,v:1}} | {shape:{@type:Square,v:1}}
-            {list:[{v:1,x:1}]}                 | {list:[{v:2}]}            | {list:[{v:2}]}
-            {list:[{v:1,x:1},{v:1,x:2}]}       | {list:[{v:1}]}            | {list:[{v:1}]}
             {map:{a:{v:1,x:1},b:{v:2,x:2}}}    | {map:{a:{v:2},b:{v:1}}}   | {map:{a:{v:2,x:1},b:{v:1,x:2}}}
             {map:{a:{v:1,x:1}}}                | {map:{a:{v:2},b:{v:1}}}   | {map:{a:{v:2,x:1},b:{v:1}}}
-            {map:{a:{v:1,x:1},b:{v:1,x:2}}}    | {one:{v:1}}               | {one:{v:1}}
-            {one:{v:1,x:1}}                    | {list:[{v:1},{v:1}]}      | {list:[{v:1},{v:1}]}
-            {one:{v:1,x:1}}                    | {one:{v:2},map:{a:{v:1}}} | {one:{v:2},map:{a:{v:1}}}
-            {one:{v:1,x:1},list:[{v:2,x:2}]}   | {one:{v:2},list:[]}       | {one:{v:2},list:[]}
             {map:{a:{v:1,x:null},b:{v:2,x:2}}} | {map:{b:{v:1}}}           | {map:{b:{v:1,x:2}}}
             """)
     void olderReleaseKeepsUnknownFields(String stored, String next, String expected) {
@@ -90,8 +84,15 @@ class UnknownFieldsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            {one:{x:1}}                  | {n:1}          | may have been renamed
-            {list:[{v:1,x:1},{x:2}]}     | {n:1}          | may have been renamed
+            {one:{x:1}}                        | {n:1}                      | may have been renamed
+            {list:[{v:1,x:1},{x:2}]}           | {n:1}                      | may have been renamed
+            {one:{v:1,x:1}}                    | {one:{v:2}}                | changes or replaces
+            {shape:{@type:Circle,v:1,x:1}}     | {shape:{@type:Circle,v:2}} | changes or replaces
+            {list:[{v:1,x:1}]}                 | {list:[{v:2}]}             | changes or replaces
+            {list:[{v:1,x:1},{v:1,x:2}]}       | {list:[{v:1}]}             | changes or replaces
+            {map:{a:{v:1,x:1},b:{v:1,x:2}}}    | {one:{v:1}}                | changes or replaces
+            {one:{v:1,x:1}}                    | {list:[{v:1},{v:1}]}       | changes or replaces
+            {map:{a:{v:1,x:1}}}                | {list:[{v:2}]}             | changes or replaces
             """)
     void valueThatCannotBeKeptIsRejected(String stored, String next, String cause) {
         assertThatThrownBy(() -> {
@@ -152,40 +153,44 @@ class UnknownFieldsTest {
     }
 
     @Test
-    void nestedChangeThatCouldBeAMoveDeletesTheFields() {
-        String stored = "{'all':{'a':{'item':{'v':0,'x':1}},'b':{'item':{'v':2,'x':2}}}}";
-        assertThat(write(stored, new Slots(Map.of("a", new Slot(new Item(2)))))).doesNotContain("\"x\"");
-        assertThat(write(stored, new Slots(Map.of("a", new Slot(new Item(1)))))).contains("{\"v\":1,\"x\":1}");
-        Slots swapped = new Slots(Map.of("a", new Slot(new Item(2)), "b", new Slot(new Item(0))));
-        assertThat(write(stored, swapped)).doesNotContain("\"x\"");
+    void objectWithoutAnIdentityCanBeRemovedButNotReplaced() {
+        String stored = "{'card':{'number':'1','holder':'Ann','brand':'Visa','token':'t1'}}";
+        assertThatThrownBy(() -> write(stored, new Wallet(new Card("2", "Ann", "Visa"))))
+            .hasMessageContainingAll("[token]", "state.card");
+        assertThat(write(stored, new Wallet(null))).isEqualTo("{\"card\":null}");
     }
 
     @Test
-    void objectWhoseFieldsAllDifferIsReplaced() {
-        String card = "{'card':{'cardId':'1','holder':'Ann','pin':1234}}";
-        assertThat(write(card, new Wallet(new Card("2", "Bob")))).doesNotContain("pin");
-        assertThat(write(card, new Wallet(new Card("1", "Anne")))).contains("\"pin\":1234");
-        String answer = "{'answer':{'number':1,'text':'Hello','x':1}}";
-        assertThat(write(answer, new Quiz(new Answer(2, "")))).doesNotContain("\"x\"");
-        assertThat(write(answer, new Quiz(new Answer(2, "Hello")))).contains("\"x\":1");
-        assertThat(write("{'number':1,'text':'Hello','x':1}", new Answer(2, ""))).contains("\"x\":1");
+    void partsKeepTheirFieldsIfTheObjectAroundThemChanges() {
+        assertThat(write("{'fleet':{'moves':1,'all':{'a':{'lat':1,'lon':2,'x':3}}}}",
+                new Depot(new Fleet(2, Map.of("a", new Position(5, 6))))))
+            .contains("\"lon\":6,\"x\":3");
+        assertThat(write("{'billing':" + BONN + ",'shipping':null}",
+                new Order(new Address("B", "Kiel", "DE"), new Address("A", "Bonn", "DE"))))
+            .endsWith("\"shipping\":" + BONN.replace('\'', '"') + "}")
+            .containsOnlyOnce("\"x\"");
     }
 
     @Test
-    void fieldThatStaysNullDoesNotHideAReplacement() {
-        String stored = "{'pass':{'number':'1','holder':'Ann','note':null,'pin':1234}}";
-        assertThat(write(stored, new Gate(new Pass("2", "Bob", null)))).doesNotContain("pin");
-        assertThat(write(stored, new Gate(new Pass("1", "Anne", "renamed")))).contains("\"pin\":1234");
-        String sparse = "{'pass':{'number':'1','holder':null,'note':null,'pin':1234}}";
-        assertThat(write(sparse, new Gate(new Pass("2", "Ann", null)))).contains("\"pin\":1234");
+    void sameKeyInAnotherMapIsNoIdentity() {
+        String stored = "{'all':{'ann':{'moves':0,'all':{'a':{'lat':1,'lon':2,'x':3}}},'bob':{'moves':0,'all':{}}}}";
+        Fleets next = new Fleets(Map.of("bob", new Fleet(0, Map.of("a", new Position(5, 6)))));
+        assertThatThrownBy(() -> write(stored, next)).hasMessageContaining("state.all.ann.all.a");
     }
 
-    @ParameterizedTest
-    @CsvSource({ "2,Ann,", "1,Bob,", "1,,", "1,Ann,new" })
-    void oneFieldCanChangeBesideANullField(String number, @Nullable String holder, @Nullable String note) {
-        Gate next = new Gate(new Pass(number, holder, note));
-        assertThat(write("{'pass':{'number':'1','holder':'Ann','note':null,'x':1}}", next)).contains("\"x\":1");
-        assertThat(write("{'pass':{'number':'1','holder':null,'note':null,'x':1}}", next)).contains("\"x\":1");
+    @Test
+    void handoverCanRemoveAnObjectAndAddAnotherInTheNextWrite() {
+        try (ChildTestKit kit = ChildTestKit.entity(OlderHandover.class, "1")
+            .stateJson(json("{one:{v:1,x:1},y:2}"))
+            .start()) {
+            Setter setter = kit.client(Setter.class);
+            assertThatThrownBy(() -> setter.set(value("{one:{v:2}}"))).hasMessageContaining("state.one");
+            setter.set(value("{n:1}"));
+            setter.set(value("{one:{v:1}}"));
+            kit.passivate();
+            assertThat(ValueJson.PLAIN.tree(kit.savedJson().orElseThrow()))
+                .isEqualTo(ValueJson.PLAIN.tree(json("{one:{v:1},y:2}")));
+        }
     }
 
     @Test
@@ -193,12 +198,6 @@ class UnknownFieldsTest {
         String stored = "{'billing':" + BONN + ",'shipping':" + KIEL + "}";
         assertThat(write(stored, new Order(new Address("B", "Kiel", "DE"), new Address("A", "Bonn", "DE"))))
             .isEqualTo(("{'billing':" + KIEL + ",'shipping':" + BONN + "}").replace('\'', '"'));
-    }
-
-    @Test
-    void moveThatCouldBeACopyAndAChangeDeletesTheFields() {
-        Order next = new Order(new Address("B", "Kiel", "DE"), new Address("A", "Bonn", "DE"));
-        assertThat(write("{'billing':" + BONN + ",'shipping':null}", next)).doesNotContain("\"x\"");
     }
 
     @Test
@@ -210,34 +209,6 @@ class UnknownFieldsTest {
         assertThat(write(stored, swapped).replace('"', '\'')).contains(KIEL + ",'shipping':null,'y':1",
                 BONN + ",'shipping':null,'y':2");
         assertThat(write(stored.replace("'y':2", "'y':1"), swapped).replace('"', '\'')).contains(BONN, KIEL);
-    }
-
-    @Test
-    void typeIdIsNotAField() {
-        assertThat(write("{'pet':{'kind':'fish','v':1,'w':1,'x':1}}", new Bowl(new Fish(2, 2))))
-            .doesNotContain("\"x\"");
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void replacementIsStoredWithOneWarning(CapturedOutput output) {
-        StateCodec codec = codec();
-        byte[] stored = "{\"position\":{\"lat\":1,\"lon\":2,\"altitude\":3}}".getBytes(UTF_8);
-        codec.keepUnknownFields(KEY, stored, "{\"position\":null}".getBytes(UTF_8), Vehicle.class);
-        assertThat(output).doesNotContain("altitude");
-        for (int lat = 5; lat < 8; lat++) {
-            byte[] next = codec.write(KEY, new Vehicle(new Position(lat, 9)), Vehicle.class);
-            assertThat(codec.keepUnknownFields(KEY, stored, next, Vehicle.class)).isEqualTo(next);
-        }
-        assertThat(output).containsOnlyOnce("state.position=[altitude]");
-    }
-
-    @Test
-    void mapValueKeepsItsFieldsEvenIfTheObjectAroundTheMapIsReplaced() {
-        assertThat(write("{'fleet':{'moves':1,'y':1,'all':{'a':{'lat':1,'lon':2,'x':3}}}}",
-                new Depot(new Fleet(2, Map.of("a", new Position(5, 6))))))
-            .contains("\"lon\":6,\"x\":3")
-            .doesNotContain("\"y\"");
     }
 
     @Test
@@ -288,14 +259,6 @@ class UnknownFieldsTest {
                 new Tickets(Map.of("a", new Ticket(2, "OPEN")))))
             .containsOnlyOnce("\"x\"")
             .contains("\"id\":2,\"status\":\"OPEN\",\"x\":1");
-    }
-
-    @Test
-    void elementThatChangesWhichFieldsItOmitsIsReplaced() {
-        assertThat(write("{'all':[{'n':0,'open':0,'closed':0,'x':0},{'n':1,'open':1,'x':1}]}",
-                new Phases(List.of(new Phase(0, 0, 0), new Phase(1, null, 1)))))
-            .containsOnlyOnce("\"x\"")
-            .contains("\"closed\":0,\"x\":0");
     }
 
     @Test
@@ -398,16 +361,19 @@ class UnknownFieldsTest {
     record Position(int lat, int lon) {
     }
 
-    record Vehicle(@Nullable Position position) {
-    }
-
     record Fleet(int moves, Map<String, Position> all) {
     }
 
-    record Depot(Fleet fleet) {
+    record Fleets(Map<String, Fleet> all) {
     }
 
-    record Bowl(Pet pet) {
+    record Card(String number, String holder, String brand) {
+    }
+
+    record Wallet(@Nullable Card card) {
+    }
+
+    record Depot(Fleet fleet) {
     }
 
     record Item(int v) {
@@ -427,15 +393,6 @@ class UnknownFieldsTest {
     record Sparse(int n, @Nullable String note) {
     }
 
-    record Card(String cardId, String holder) {
-    }
-
-    record Wallet(Card card) {
-    }
-
-    record Pass(String number, @Nullable String holder, @Nullable String note) {
-    }
-
     record Address(String street, String city, String country) {
     }
 
@@ -443,15 +400,6 @@ class UnknownFieldsTest {
     }
 
     record Orders(Map<String, Order> all) {
-    }
-
-    record Gate(Pass pass) {
-    }
-
-    record Answer(int number, String text) {
-    }
-
-    record Quiz(Answer answer) {
     }
 
     record User(int id, Set<Integer> tags, Item item) {
@@ -466,13 +414,6 @@ class UnknownFieldsTest {
     record Tasks(Task current, List<Task> done) {
     }
 
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    record Phase(int n, @Nullable Integer open, @Nullable Integer closed) {
-    }
-
-    record Phases(List<Phase> all) {
-    }
-
     record Ticket(int id, String status) {
     }
 
@@ -485,12 +426,6 @@ class UnknownFieldsTest {
     record Drafts(Map<String, Draft> all) {
     }
 
-    record Slot(Item item) {
-    }
-
-    record Slots(Map<String, Slot> all) {
-    }
-
     record Temperature(double degrees) {
     }
 
@@ -499,7 +434,6 @@ class UnknownFieldsTest {
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
     @JsonSubTypes({ @JsonSubTypes.Type(value = Cat.class, name = "cat"),
-            @JsonSubTypes.Type(value = Fish.class, name = "fish"),
             @JsonSubTypes.Type(value = Dog.class, name = "dog") })
     interface Pet {
 
@@ -509,9 +443,6 @@ class UnknownFieldsTest {
     }
 
     record Dog(int v) implements Pet {
-    }
-
-    record Fish(int v, int w) implements Pet {
     }
 
     record Basket(@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind") @JsonSubTypes( {
@@ -546,6 +477,41 @@ class UnknownFieldsTest {
         void append();
 
         void clear();
+
+    }
+
+    interface Setter {
+
+        void set(Value value);
+
+    }
+
+    @HubEntity("older-handover")
+    static class OlderHandover implements Setter, Handover<Value> {
+
+        private final ChildContext<Void> child;
+
+        private Value value = value("{n:0}");
+
+        OlderHandover(ChildContext<Void> child) {
+            this.child = child;
+        }
+
+        @Override
+        public void set(Value value) {
+            this.value = value;
+            this.child.checkpoint(value);
+        }
+
+        @Override
+        public Value exportState() {
+            return this.value;
+        }
+
+        @Override
+        public void importState(Value state) {
+            this.value = state;
+        }
 
     }
 

@@ -194,10 +194,10 @@ public final class ValueSamples {
 
     public static final SortedMap<Integer, String> SORTED = new TreeMap<>(Map.of(2, "b", 10, "j"));
 
-    public static final Map<String, Object> ANYTHING = Map.of("exact", EXACT, "zero", TRAILING_ZERO, "double", 0.1,
-            "int", 1, "long", 1L << 40, "list", List.of(true, "x"));
+    public static final Map<String, Object> ANYTHING = Map.of("double", 0.1, "int", 1, "long", 1L << 40, "list",
+            List.of(true, "x"));
 
-    static final Object ANY_NUMBER = new BigDecimal("0.12345678901234567890");
+    static final Object ANY_NUMBER = 0.125;
 
     static final Side CONSTANT = Side.ASK;
 

@@ -77,7 +77,8 @@ class SlowStoreTest {
                 StoredMessage.Status.PENDING, 0, null);
         CompletableFuture<Boolean> exists = new CompletableFuture<>();
         open(binding).offer(List
-            .of(MessageAttempt.of(message, ValueJson.PLAIN, new HashMap<>(), new Outbox(), exists::join, null, false)));
+            .of(MessageAttempt.of(message, new IncomingArguments.Serialized(message.call().args(), ValueJson.PLAIN),
+                    new HashMap<>(), new Outbox(), exists::join, null, false)));
         await().until(() -> exists.getNumberOfDependents() > 0);
 
         awaitReport();

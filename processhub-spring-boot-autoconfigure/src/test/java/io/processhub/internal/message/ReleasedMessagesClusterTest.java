@@ -21,6 +21,7 @@ import io.processhub.test.TestClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import stored10.StoredKept;
+import stored11.StoredOwner;
 import stored4.StoredStates;
 import stored4.StoredStates.WalletApi;
 import stored7.StoredGroups;
@@ -155,6 +156,29 @@ class ReleasedMessagesClusterTest {
                 hub.refreshAsync().join();
                 kit.awaitRunning("kept Ü");
                 assertThat(hub.client(StoredKept.FeedApi.class, "kept Ü").advance(0)).isEqualTo(7);
+            }
+        }
+    }
+
+    @Tag("extended")
+    @Test
+    void keysOfAHandoverAreHonoredBeforeAndAfterTheSwitchToAState() {
+        try (TestDatabase server = TestDatabase.postgres()) {
+            upgrade("fc203021", server.database());
+            for (Class<?> desk : List.of(StoredOwner.HandoverDesk.class, StoredOwner.StateDesk.class)) {
+                try (ClusterTestKit kit = TestApplications.kit(StoredOwner.class, desk)
+                    .clock(new TestClock(Instant.parse("2027-01-08T13:00:00Z")))
+                    .properties("spring.datasource.url=" + server.url(), "spring.application.name=stored",
+                            "processhub.hub-id=default", "processhub.preset=database")
+                    .start(1)) {
+                    ProcessHubTemplate hub = kit.hub();
+                    kit.awaitRunning("desk");
+                    assertThat(
+                            hub.client(StoredOwner.DeskApi.class, "desk", CallOptions.idempotent("order-1")).order(5))
+                        .isEqualTo(5);
+                    assertThat(hub.client(StoredOwner.DeskApi.class, "desk").order(0)).isEqualTo(7);
+                    assertThat(hub.entity(StoredOwner.TillApi.class, "till Ü").sell(0)).isEqualTo(30);
+                }
             }
         }
     }

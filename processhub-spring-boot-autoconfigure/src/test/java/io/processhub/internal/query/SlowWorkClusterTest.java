@@ -67,8 +67,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-import org.springframework.boot.actuate.endpoint.Sanitizer;
-import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
@@ -152,7 +150,7 @@ class SlowWorkClusterTest {
     }
 
     private static SanitizedValues values(boolean show) {
-        return new SanitizedValues(new Sanitizer(), show);
+        return new SanitizedValues(List.of(), show);
     }
 
     @Test
@@ -238,8 +236,7 @@ class SlowWorkClusterTest {
         watch(this.caller, "secret").expect(Status.RUNNING, "secret");
         Query query = new Query(null, null, null, null, null, "@entity/task/secret", null, null, null, null, null, null,
                 null);
-        SanitizedValues masking = new SanitizedValues(
-                new Sanitizer(List.<SanitizingFunction>of((data) -> data.withValue("masked"))), true);
+        SanitizedValues masking = new SanitizedValues(List.of((data) -> data.withValue("masked")), true);
         assertThat(Stream.of(values(true), values(false), masking)
             .map((values) -> ProgressView.of(operated(), query, values).running().getFirst().json())
             .toList()).containsExactly("\"secret\"", null, "\"masked\"");

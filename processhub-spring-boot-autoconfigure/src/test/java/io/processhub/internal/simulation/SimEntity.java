@@ -5,12 +5,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.state.Changes;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateJournal.Admission;
 import io.processhub.internal.store.StateClaim;
@@ -212,13 +214,17 @@ final class SimEntity {
         }
         UUID key = UUID.nameUUIDFromBytes(entry.getBytes(StandardCharsets.UTF_8));
         return switch (this.journal.admit(new StateJournal.KeyedCall(key,
-                new StateEnvelope.Receipt(0, this.node.now().toEpochMilli(), null), true, false), null,
-                this.node.now())) {
+                new StateEnvelope.Receipt(0, this.node.now().toEpochMilli(), null), true), null, this.node.now())) {
             case Admission.Replay replay -> new String(replay.reply(), StandardCharsets.UTF_8);
             case Admission.Execute execute -> {
                 append(entry);
                 String reply = String.join(" ", this.wallet.ledger());
-                this.writer.put(this.journal.finish(execute, reply.getBytes(StandardCharsets.UTF_8), false), false);
+                this.journal
+                    .apply(new Changes(null, null, List.of(),
+                            new Changes.KeyChange(execute.key(),
+                                    execute.receipt().withReply(reply.getBytes(StandardCharsets.UTF_8)), false),
+                            false));
+                this.journal.release(execute);
                 yield reply;
             }
             case Admission.InProgress _, Admission.Unknown _, Admission.Conflict _ ->

@@ -374,7 +374,7 @@ final class TransactionRun {
             UUID key = new UUID(0, number);
             Instant now = this.run.scheduler.now();
             Admission admission = this.journal.admit(
-                    new StateJournal.KeyedCall(key, new Receipt(0, now.toEpochMilli(), null), true, true),
+                    new StateJournal.KeyedCall(key, new Receipt(0, now.toEpochMilli(), null), true),
                     this.run.keys.get(key), now);
             String reply;
             if (admission instanceof Admission.Execute call) {

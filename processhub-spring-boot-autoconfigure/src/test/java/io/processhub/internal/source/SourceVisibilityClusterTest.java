@@ -43,7 +43,7 @@ class SourceVisibilityClusterTest {
     static void startMembers() {
         members = Stream.of(false, false, true)
             .map((callOnly) -> WebMember.startWith(Sites.class, CLUSTER, "processhub.sources.interval=200ms",
-                    "processhub.cluster.call-only=" + callOnly))
+                    "management.endpoint.processhub.show-values=always", "processhub.cluster.call-only=" + callOnly))
             .toList();
         await().until(() -> members.getFirst().hub().children().size() == SITES);
     }

@@ -1,6 +1,7 @@
 package io.processhub.internal.state;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.UUID;
 
 import io.processhub.internal.state.StateJournal.Admission;
@@ -36,12 +37,22 @@ class StateJournalTest {
         return (Admission.Execute) admit(this.journal, KEY, null, 50, false, NOW);
     }
 
+    private void finish(Admission.Execute call) {
+        commit(call, REPLY);
+        this.journal.release(call);
+    }
+
+    private void commit(Admission.Execute call, byte @Nullable [] reply) {
+        this.journal.apply(new Changes(null, null, List.of(),
+                new Changes.KeyChange(call.key(), call.receipt().withReply(reply), false), false));
+    }
+
     @Test
     void oneWriteHoldsTheStateTheAlarmAndTheReply() {
         Admission.Execute call = begin();
         this.journal.save(NEW);
         this.journal.setAlarm(NOW);
-        assertThat(this.journal.finish(call, REPLY, false)).isNull();
+        finish(call);
         StateJournal successor = new StateJournal(this.journal.takeStaged());
         assertThat(this.journal.takeStaged()).isNull();
         assertThat(successor.state()).isEqualTo(NEW);
@@ -54,46 +65,17 @@ class StateJournalTest {
     void aWriteDuringACallHoldsItsKeyAndTheReplyIsStagedLater() {
         Admission.Execute call = begin();
         assertThat(retry(this.journal)).isInstanceOf(Admission.InProgress.class);
-        this.journal.save(NEW);
+        commit(call, null);
         assertThat(retry(new StateJournal(this.journal.takeStaged()))).isInstanceOf(Admission.Unknown.class);
-        this.journal.finish(call, REPLY, false);
+        finish(call);
         assertThat(retry(new StateJournal(this.journal.takeStaged()))).isInstanceOf(Admission.Replay.class);
     }
 
     @Test
-    void aCheckpointAndItsReplyNeedNoConfirmation() {
-        Admission.Execute call = begin();
-        this.journal.checkpoint(NEW);
-        assertThat(retry(new StateJournal(this.journal.finish(call, REPLY, false))))
-            .isInstanceOf(Admission.Replay.class);
-        assertThat(this.journal.hasStaged()).isFalse();
-    }
-
-    @Test
-    void aFailedCallIsRepeatedOnlyIfItChangedNothing() {
-        this.journal.finish(begin(), REPLY, true);
-        Admission.Execute call = begin();
-        this.journal.save(NEW);
-        this.journal.finish(call, REPLY, true);
-        assertThat(retry(this.journal)).isInstanceOf(Admission.Replay.class);
-    }
-
-    @Test
-    void aCallThatWasCutShortIsNotRepeatedIfItsUnsavedChangeIsExported() {
-        this.journal.finish(begin(), null, true);
-        assertThat(retry(new StateJournal(this.journal.export(NEW)))).isInstanceOf(Admission.Unknown.class);
-    }
-
-    @Test
-    void aCallThatWasCutShortIsRepeatedIfTheStateIsUnchanged() {
-        this.journal.finish(begin(), null, true);
-        assertThat(retry(new StateJournal(this.journal.checkpoint(OLD)))).isInstanceOf(Admission.Execute.class);
-    }
-
-    @Test
     void aRetryIsNotExecutedIfItsReceiptMayHaveBeenEvicted() {
-        this.journal.finish(begin(), REPLY, false);
-        admit(this.journal, new UUID(0, 2), null, 60, false, NOW.plus(StateEnvelope.RETENTION).plusMillis(1));
+        finish(begin());
+        finish((Admission.Execute) admit(this.journal, new UUID(0, 2), null, 60, false,
+                NOW.plus(StateEnvelope.RETENTION).plusMillis(1)));
         assertThat(retry(this.journal)).isInstanceOf(Admission.Unknown.class);
         assertThat(admit(this.journal, new UUID(0, 3), null, 51, true, NOW)).isInstanceOf(Admission.Execute.class);
         assertThat(admit(this.journal, KEY, null, 50, false, NOW)).isInstanceOf(Admission.Execute.class);
@@ -103,8 +85,6 @@ class StateJournalTest {
     void anExportWritesOnlyWhatTheStoreLacks() {
         assertThat(this.journal.export(OLD)).isNull();
         assertThat(this.journal.export(NEW)).isEqualTo(NEW);
-        assertThat(this.journal.finish(begin(), REPLY, false)).isNull();
-        assertThat(retry(new StateJournal(this.journal.export(NEW)))).isInstanceOf(Admission.Replay.class);
         assertThat(this.journal.export(NEW)).isNull();
     }
 
@@ -125,7 +105,7 @@ class StateJournalTest {
 
     @Test
     void aDeletionStagesAnEmptyEntry() {
-        this.journal.finish(begin(), REPLY, false);
+        finish(begin());
         this.journal.setAlarm(NOW);
         this.journal.delete();
         byte[] staged = this.journal.takeStaged();
@@ -139,7 +119,7 @@ class StateJournalTest {
         UUID identity = new UUID(7, 7);
         Admission.Execute call = (Admission.Execute) admit(this.journal, KEY, identity, 50, false, NOW);
         this.journal.save(NEW);
-        this.journal.finish(call, REPLY, false);
+        finish(call);
         StateJournal successor = new StateJournal(this.journal.takeStaged());
         assertThat(admit(successor, new UUID(9, 9), identity, 50, false, NOW)).isInstanceOf(Admission.Replay.class);
         assertThat(retry(successor)).isInstanceOf(Admission.Replay.class);
@@ -150,7 +130,7 @@ class StateJournalTest {
     private static Admission admit(StateJournal journal, UUID hash, @Nullable UUID identity, long sentAt, boolean retry,
             Instant now) {
         return journal.admit(new StateJournal.KeyedCall(hash,
-                new StateEnvelope.Receipt(sentAt, now.toEpochMilli(), null, identity), retry, false), null, now);
+                new StateEnvelope.Receipt(sentAt, now.toEpochMilli(), null, identity), retry), null, now);
     }
 
 }

@@ -8,6 +8,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import javax.cache.annotation.CacheKeyGenerator;
+import javax.cache.annotation.CacheResult;
+
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
@@ -25,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
+import org.springframework.cache.annotation.CacheConfig;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
@@ -156,8 +160,9 @@ class SpringAnnotationsClusterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = { Cached.class, CachedInAGroup.class })
-    void cacheWithoutAKeyFailsTheStartup(Class<?> type) {
+    @ValueSource(classes = { Cached.class, CachedInAGroup.class, CachedByArgument.class, CachedByLookalikes.class,
+            CachedDespiteAGenerator.class, CachedByJCache.class })
+    void cacheKeyWithoutTheChildFailsTheStartup(Class<?> type) {
         assertThatThrownBy(() -> this.members.start(List.of(TestApplications.Plain.class, type)))
             .hasStackTraceContaining(type.getName() + ".get has no key");
     }
@@ -208,6 +213,55 @@ class SpringAnnotationsClusterTest {
         public String get() {
             return "address";
         }
+
+    }
+
+    @HubEntity("cached")
+    static class CachedByArgument implements Address {
+
+        @Override
+        @Cacheable(cacheNames = "addresses", key = "#month")
+        public String get() {
+            return "address";
+        }
+
+    }
+
+    @HubEntity("cached")
+    static class CachedByLookalikes implements Address {
+
+        @Override
+        @Cacheable(cacheNames = "addresses", key = "{'target.id', #root.targetClass, #target, #order?.target}")
+        public String get() {
+            return "address";
+        }
+
+    }
+
+    @HubEntity("cached")
+    @CacheConfig(keyGenerator = "perChild")
+    static class CachedDespiteAGenerator implements Address {
+
+        @Override
+        @Cacheable(cacheNames = "addresses", key = "#month")
+        public String get() {
+            return "address";
+        }
+
+    }
+
+    @HubEntity("cached")
+    static class CachedByJCache implements Address {
+
+        @Override
+        @CacheResult
+        public String get() {
+            return "address";
+        }
+
+    }
+
+    interface PerChild extends CacheKeyGenerator {
 
     }
 
@@ -388,6 +442,16 @@ class SpringAnnotationsClusterTest {
 
         @CachePut(cacheNames = "values", keyGenerator = "perChild")
         public int write() {
+            return 1;
+        }
+
+        @Cacheable(cacheNames = "values", key = "'value ' + target.id")
+        public int readOwnWithoutRoot() {
+            return 1;
+        }
+
+        @CacheResult(cacheKeyGenerator = PerChild.class)
+        public int readGenerated() {
             return 1;
         }
 

@@ -51,6 +51,9 @@ public final class HazelcastCluster implements Cluster {
 
     private final HazelcastInstance hazelcast;
 
+    /** Unlike the instance, this can still be read after a shutdown. */
+    private final com.hazelcast.cluster.Cluster members;
+
     private final String hubId;
 
     private final boolean callOnly;
@@ -70,6 +73,7 @@ public final class HazelcastCluster implements Cluster {
                             + ", not a cluster member. Create it with Hazelcast.newHazelcastInstance.");
         }
         this.hazelcast = hazelcast;
+        this.members = hazelcast.getCluster();
         this.hubId = hubId;
         this.callOnly = isCallOnly(hazelcast.getCluster().getLocalMember());
     }
@@ -131,6 +135,17 @@ public final class HazelcastCluster implements Cluster {
                 log.debug("Nothing to close: the Hazelcast instance has shut down.", ex);
             }
         }
+    }
+
+    @Override
+    public String node() {
+        return this.members.getLocalMember().getUuid().toString();
+    }
+
+    @Override
+    public boolean mayHaveNode(String node) {
+        return !this.hazelcast.getLifecycleService().isRunning()
+                || this.members.getMembers().stream().anyMatch((member) -> member.getUuid().toString().equals(node));
     }
 
     @Override

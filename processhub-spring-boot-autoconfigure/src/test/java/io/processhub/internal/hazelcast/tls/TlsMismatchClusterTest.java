@@ -10,6 +10,7 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.internal.actuate.HubSummary;
 import io.processhub.internal.actuate.MoveJournal;
 import io.processhub.internal.actuate.OperatedHub;
+import io.processhub.internal.actuate.SanitizedValues;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.tls.TlsMembers.Starting;
 import io.processhub.internal.hub.HubParts;
@@ -158,7 +159,7 @@ class TlsMismatchClusterTest {
             .containsOnlyOnce("This member runs no children and is not ready");
         assertThat(HubSummary
             .of(OperatedHub.of(late.bean(HubParts.class), late.bean(TlsStatus.class)),
-                    new MoveJournal(new MonotonicClock()).of("default"))
+                    new MoveJournal(new MonotonicClock()).of("default"), new SanitizedValues(List.of(), false))
             .warnings()).extracting(HubSummary.Warning::title)
             .contains("This member does not start the hub", "The TLS settings of " + peer + " do not match");
         assertThat(running.health().getStatus()).isEqualTo(Status.UP);

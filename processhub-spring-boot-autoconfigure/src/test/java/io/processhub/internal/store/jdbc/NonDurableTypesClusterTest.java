@@ -1,8 +1,8 @@
 package io.processhub.internal.store.jdbc;
 
 import java.util.List;
+import java.util.Objects;
 
-import io.processhub.CallOptions;
 import io.processhub.ChildSpec;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
@@ -22,6 +22,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Checks that the children of a type with {@code durable = false} are never stored. */
 @Tag("supervision")
@@ -59,8 +60,8 @@ class NonDurableTypesClusterTest {
         TestMember third = this.cluster.join("test.drafts=true");
         this.cluster.kill(this.cluster.awaitRunning("draft-2"));
         TestMember survivor = this.cluster.members().contains(third) ? third : first;
-        assertThat(survivor.hub().client(NoteApi.class, "draft-2", CallOptions.idempotent("read")).read())
-            .isEqualTo("second");
+        assertThat(await().ignoreExceptions()
+            .until(survivor.hub().client(NoteApi.class, "draft-2")::read, Objects::nonNull)).isEqualTo("second");
         assertThat(keys("CHILD")).containsExactly("note");
         assertThat(keys("STATE")).containsExactly("note");
         this.cluster.close();

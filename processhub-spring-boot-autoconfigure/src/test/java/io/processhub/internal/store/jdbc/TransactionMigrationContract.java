@@ -3,6 +3,7 @@ package io.processhub.internal.store.jdbc;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
@@ -58,6 +60,11 @@ abstract class TransactionMigrationContract {
     private String prefix = DurableTables.PREFIX;
 
     private int rounds;
+
+    /** The rounds that have used keys, which need a {@code State}. */
+    private final List<Integer> keyedRounds = new ArrayList<>();
+
+    private boolean acceptsKeys;
 
     abstract DataSource database();
 
@@ -150,6 +157,7 @@ abstract class TransactionMigrationContract {
 
     /** Start a member with one style of types, and check its data before the action. */
     void run(Class<?> style, Consumer<ProcessHubTemplate> action) {
+        this.acceptsKeys = style == Stored.WithState.class;
         runner(style).run((context) -> {
             ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
             await().until(() -> hub.find("held").isPresent()
@@ -164,19 +172,29 @@ abstract class TransactionMigrationContract {
         });
     }
 
-    /** Check the dump and all earlier rounds, and add a keyed write to each type. */
+    /** Check the dump and all earlier rounds, and add a write to each type. */
     private void assertIntact(ProcessHubTemplate hub) {
         assertThat(wallet(hub, "plain", CallOptions.defaults()).add(0)).isEqualTo(7);
         assertThat(wallet(hub, "alarmed", CallOptions.defaults()).reminder()).isEqualTo(ALARM);
         this.rounds++;
         assertThat(wallet(hub, "alarmed", CallOptions.defaults()).add(1)).isEqualTo(this.rounds);
+        if (this.acceptsKeys) {
+            this.keyedRounds.add(this.rounds);
+        }
+        else {
+            assertThatThrownBy(() -> wallet(hub, "Zoë/42", CallOptions.idempotent("new")).add(1))
+                .hasMessageContaining("State");
+            assertThat(wallet(hub, "Zoë/42", CallOptions.defaults()).add(1)).isEqualTo(520 + this.rounds);
+            assertThat(hub.client(CounterApi.class, "held", CallOptions.defaults().withTimeout(TestApplications.LONG))
+                .next()).isEqualTo(1 + this.rounds);
+        }
         assertKeysAreHonored(hub);
     }
 
     private void assertKeysAreHonored(ProcessHubTemplate hub) {
         // The newest key comes first, so that repeating all calls cannot restore a lost
         // state.
-        for (int round = this.rounds; round > 0; round--) {
+        for (int round : this.keyedRounds.reversed()) {
             CallOptions key = CallOptions.idempotent("round-" + round).withTimeout(TestApplications.LONG);
             assertThat(wallet(hub, "Zoë/42", key).add(1)).as("entity in round %d", this.rounds).isEqualTo(520 + round);
             assertThat(hub.client(CounterApi.class, "held", key).next()).as("child in round %d", this.rounds)

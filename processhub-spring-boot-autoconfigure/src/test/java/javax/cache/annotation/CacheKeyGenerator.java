@@ -1,0 +1,6 @@
+package javax.cache.annotation;
+
+/** See {@link CacheResult}. */
+public interface CacheKeyGenerator {
+
+}
