@@ -387,6 +387,18 @@ tests:
         eval_time: 9m
         exp_samples:
           - {labels: '{alertname="ProcessHubMessagesOverdue"}', value: 1}
+  - name: messages wait for a release during a deployment, and then for good
+    interval: 1m
+    input_series:
+      - {series: 'processhub_messages_waiting{job="feeds", hub="default", instance="a", cause="release"}', values: '3+0x7 0 2+0x12'}
+      - {series: 'processhub_messages_waiting{job="feeds", hub="default", instance="a", cause="pause"}', values: '9+0x21'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubMessagesAwaitRelease"}', value: 1}
   - name: dead letters are counted once, until they are retried
     interval: 1m
     input_series:

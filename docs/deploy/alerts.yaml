@@ -188,6 +188,16 @@ groups:
           description: >-
             A message could have started and has not. Look for the causes READY and RECEIVER in the endpoint's
             messages?state=pending, and for the health detail noProgress.
+      - alert: ProcessHubMessagesAwaitRelease
+        # Such a wait is normal while a deployment is in progress.
+        expr: max by (namespace, job, hub) (processhub_messages_waiting{cause="release"} unless ignoring (cause) processhub_call_only == 1) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Messages in hub {{ $labels.hub }} wait for a release that can execute them."
+          description: >-
+            Complete or roll back the deployment, deploy a release that has their methods and fields, or discard them.
+            See docs/production/waiting-messages.md#causes
       - alert: ProcessHubDeadLetters
         expr: max by (namespace, job, hub) (processhub_messages_dead unless processhub_call_only == 1) > 0
         labels: {severity: warning}

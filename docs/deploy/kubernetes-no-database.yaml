@@ -132,7 +132,6 @@ kind: PodDisruptionBudget
 metadata: {name: feeds}
 spec:
   maxUnavailable: 1
-  unhealthyPodEvictionPolicy: AlwaysAllow  # an unready pod must not block the drain of its node
   selector:
     matchLabels: {app: feeds}
 ---

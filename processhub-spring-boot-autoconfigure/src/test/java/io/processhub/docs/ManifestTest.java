@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -86,13 +86,16 @@ class ManifestTest {
             .allSatisfy((labels) -> assertThat(labels).isEqualTo(this.pod.at("/metadata/labels")));
     }
 
-    /** Otherwise, the unready pod of a broken release blocks the drain of its node. */
+    /**
+     * The unready pod of a broken release must not block the drain of its node. Without a
+     * database, however, unready pods may have the only copy of the states.
+     */
     @ParameterizedTest
-    @ValueSource(strings = { "kubernetes.yaml", "kubernetes-no-database.yaml" })
-    void unreadyPodCanBeEvicted(String file) {
+    @CsvSource({ "kubernetes.yaml,AlwaysAllow", "kubernetes-no-database.yaml,IfHealthyBudget" })
+    void unreadyPodCanBeEvictedOnlyWithADatabase(String file, String policy) {
         assertThat(DeploymentTest.documents(file)).filteredOn((one) -> isNamed(one, "PodDisruptionBudget", "feeds"))
-            .map((budget) -> budget.at("/spec/unhealthyPodEvictionPolicy").asString())
-            .containsExactly("AlwaysAllow");
+            .map((budget) -> budget.at("/spec/unhealthyPodEvictionPolicy").asString("IfHealthyBudget"))
+            .containsExactly(policy);
     }
 
     @Test
