@@ -389,7 +389,7 @@ public final class HubBeans {
         HubNode node = get(HubNode.class);
         HazelcastStateStore map = new HazelcastStateStore(node.hazelcast(), this.properties.hubId(), mapTimeout(),
                 node.cluster()::roundTrip);
-        HubStores store = new HubStores(map, null, (_) -> false, isStoreChosen());
+        HubStores store = new HubStores(map, null, (_) -> false);
         if (isDurable()) {
             List<String> durable = entityTypes.stream().filter(types::isDurable).toList();
 

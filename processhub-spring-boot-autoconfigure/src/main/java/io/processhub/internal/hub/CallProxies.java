@@ -45,10 +45,8 @@ import org.springframework.util.function.SingletonSupplier;
  * Creates client proxies and sends calls to children. Each call looks up the current
  * {@link HubRun}, so that a proxy keeps working after the hub is stopped and started
  * again.
- *
- * @param acceptsKeys whether calls may have an idempotency key
  */
-record CallProxies(LocalHub hub, ChildTypes types, boolean acceptsKeys) implements Hub.Calls {
+record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
 
     private static final ChildClient.Signature DELETE = HubCommand.DELETE.signature(void.class);
 
@@ -267,14 +265,6 @@ record CallProxies(LocalHub hub, ChildTypes types, boolean acceptsKeys) implemen
 
     private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,
             @Nullable Object[] args, Duration timeout, @Nullable String idempotencyKey) {
-        if (idempotencyKey != null && !this.acceptsKeys) {
-            return CompletableFuture
-                .failedFuture(new ChildCallException(key, ChildCallException.Reason.NOT_SUPPORTED, "child '" + key
-                        + "': the call was not executed, because it has an idempotency key and the hub has no"
-                        + " database. In memory, only the most recent keys are remembered, so a repeated call can run"
-                        + " again. Set spring.datasource.url, or accept that with processhub.durability.store=none",
-                        null, true, false));
-        }
         HubRun run = this.hub.run();
         if (EntityKeys.isEntity(key)) {
             // Start accepting children now. An ApplicationRunner that calls an entity

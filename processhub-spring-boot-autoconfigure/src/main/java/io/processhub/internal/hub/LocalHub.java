@@ -117,7 +117,7 @@ public final class LocalHub implements Hub {
             Cluster cluster, RegistryMap map, StateSettings states, ChildTypes types, QuorumGuard guard,
             Arbiter arbiter, HubListener listener, ChildObserver observer, ExecutionSettings execution) {
         this.hubId = settings.hubId();
-        this.calls = new CallProxies(this, types, states.store().chosen());
+        this.calls = new CallProxies(this, types);
         this.cluster = cluster;
         this.types = types;
         this.states = states.store();

@@ -27,8 +27,6 @@ public final class JsonStateSerializer implements StateSerializer {
 
     private static final int MAX_PATH_LENGTH = 20;
 
-    private static final int MAX_PATHS = 10;
-
     private final ValueJson json;
 
     /** Create a serializer without any of the application's Jackson modules. */
@@ -86,9 +84,9 @@ public final class JsonStateSerializer implements StateSerializer {
             return next;
         }
         try {
-            StateTrees trees = new StateTrees();
+            StateTrees trees = new StateTrees(this.json);
             UnknownFields fields = findUnknown(tree(stored), reading, type, trees);
-            JsonNode merged = trees.write(deserialize(next, type), type, this.json);
+            JsonNode merged = trees.write(deserialize(next, type), type);
             fields.copyTo(merged);
             byte[] bytes = this.json.bytes(merged, JsonNode.class);
             requireReadable(bytes, reading, next, type);
@@ -111,7 +109,7 @@ public final class JsonStateSerializer implements StateSerializer {
                             + " also lacks a field, so one may have been renamed"));
             names.addAll(own);
         });
-        return new UnknownFields(stored, trees.write(reading.state(), type, this.json), names, trees);
+        return new UnknownFields(stored, trees.write(reading.state(), type), names, trees);
     }
 
     /** Verify that the next read accepts a merged state, and finds the same fields. */
@@ -119,20 +117,13 @@ public final class JsonStateSerializer implements StateSerializer {
         Reading after = read(bytes, type, true);
         byte[] known = serialize(after.state(), type);
         // A name that is unknown to one class may be an alias in another.
-        Assert.state(JsonTrees.agree(tree(next), tree(known)),
-                () -> "they would change a field that this release has, at state"
-                        + JsonTrees.findDisagreement(tree(next), tree(known)));
-        after.unknown().forEach((owner, names) -> {
-            for (String name : names) {
-                Assert.state(before.unknown().getOrDefault(owner, Set.of()).contains(name),
-                        () -> "they would move to another class, at " + JsonTrees.pathsOf(name, tree(bytes), "state")
-                            .limit(MAX_PATHS)
-                            .collect(Collectors.joining(" or ")));
-            }
-        });
+        Assert.state(JsonTrees.agree(tree(next), tree(known)), "they would change a field that this release has");
+        after.unknown()
+            .forEach((owner, names) -> Assert.state(before.unknown().getOrDefault(owner, Set.of()).containsAll(names),
+                    () -> "they would move to another class, " + owner.getName()));
         try {
             if (!after.unknown().isEmpty()) {
-                findUnknown(tree(bytes), after, type, new StateTrees());
+                findUnknown(tree(bytes), after, type, new StateTrees(this.json));
             }
         }
         catch (IllegalStateException ex) {

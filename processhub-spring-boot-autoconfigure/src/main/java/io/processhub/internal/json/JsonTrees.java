@@ -37,20 +37,6 @@ final class JsonTrees {
         return one.equals(other);
     }
 
-    /** Return the path at which two values that do not {@link #agree} differ. */
-    static String findDisagreement(JsonNode one, JsonNode other) {
-        if (one.isArray() && other.isArray()) {
-            int index = counterparts(one, other).indexOf(MissingNode.getInstance());
-            return (index >= 0) ? "[" + index + "]" : "";
-        }
-        for (String name : one.propertyNames()) {
-            if (other.has(name) && !agree(one.path(name), other.path(name))) {
-                return "." + name + findDisagreement(one.path(name), other.path(name));
-            }
-        }
-        return "";
-    }
-
     /** Return the agreeing element of another array, or a missing node, for each one. */
     static List<JsonNode> counterparts(JsonNode array, JsonNode other) {
         // The index avoids a search if a set has been reordered.
@@ -117,14 +103,6 @@ final class JsonTrees {
             value.forEach((element) -> members.put("[" + members.size() + "]", element));
         }
         return members;
-    }
-
-    /** Return the paths of the fields with a name, within the value at a path. */
-    static Stream<String> pathsOf(String name, JsonNode value, String path) {
-        return Stream.concat(value.has(name) ? Stream.of(path + "." + name) : Stream.empty(),
-                members(value).entrySet()
-                    .stream()
-                    .flatMap((member) -> pathsOf(name, member.getValue(), path + member.getKey())));
     }
 
     static @Nullable String findPath(JsonNode value, Predicate<JsonNode> wanted) {

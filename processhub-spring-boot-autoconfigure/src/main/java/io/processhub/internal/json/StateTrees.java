@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonPointer;
-import tools.jackson.core.type.WritableTypeId;
 import tools.jackson.core.util.JsonGeneratorDelegate;
 import tools.jackson.databind.JsonNode;
 
@@ -20,15 +19,19 @@ final class StateTrees {
 
     private final IdentityHashMap<JsonNode, Class<?>> classes = new IdentityHashMap<>();
 
-    private final Map<Class<?>, String> typeProperties = new HashMap<>();
-
     private final IdentityHashMap<JsonNode, Integer> contents = new IdentityHashMap<>();
 
     private final Map<Object, Integer> numbers = new HashMap<>();
 
-    JsonNode write(Object state, Type type, ValueJson json) {
+    private final ValueJson json;
+
+    StateTrees(ValueJson json) {
+        this.json = json;
+    }
+
+    JsonNode write(Object state, Type type) {
         Map<JsonPointer, Class<?>> written = new HashMap<>();
-        byte[] bytes = json.bytes(state, type, (generator) -> new JsonGeneratorDelegate(generator) {
+        byte[] bytes = this.json.bytes(state, type, (generator) -> new JsonGeneratorDelegate(generator) {
 
             @Override
             public JsonGenerator writeStartObject(@Nullable Object value) {
@@ -42,21 +45,13 @@ final class StateTrees {
                 return (value instanceof Set) ? started(Set.class) : this;
             }
 
-            @Override
-            public WritableTypeId writeTypePrefix(WritableTypeId id) {
-                if (id.forValue != null && id.asProperty != null) {
-                    StateTrees.this.typeProperties.put(id.forValue.getClass(), id.asProperty);
-                }
-                return super.writeTypePrefix(id);
-            }
-
             private JsonGenerator started(Class<?> source) {
                 written.put(streamWriteContext().pathAsPointer(), source);
                 return this;
             }
 
         });
-        JsonNode tree = json.exactTree(StateVersions.of(type).stamp(bytes));
+        JsonNode tree = this.json.exactTree(StateVersions.of(type).stamp(bytes));
         written.forEach((path, source) -> this.classes.put(tree.at(path), source));
         return tree;
     }
@@ -65,9 +60,10 @@ final class StateTrees {
         return this.classes.getOrDefault(node, Object.class);
     }
 
-    /** Return whether a name is a field, as opposed to a map key or a type ID. */
-    boolean isField(JsonNode object, String name) {
-        return classOf(object) != Map.class && !name.equals(this.typeProperties.get(classOf(object)));
+    /** Return whether an object has an ID, as opposed to such a map key or type ID. */
+    boolean hasId(JsonNode object) {
+        return object.hasNonNull("id") && classOf(object) != Map.class
+                && this.json.check().writes(classOf(object), "id");
     }
 
     /** Return a number that only equal values share, whatever the order of their sets. */

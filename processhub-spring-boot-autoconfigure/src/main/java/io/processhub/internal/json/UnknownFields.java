@@ -9,7 +9,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -30,8 +29,6 @@ import org.springframework.util.Assert;
  * removed.
  */
 final class UnknownFields {
-
-    private static final String ID = "id";
 
     private static final Object NO_LABEL = new Object();
 
@@ -58,13 +55,11 @@ final class UnknownFields {
     /** The objects of the next state that are new at their places. */
     private final List<JsonNode> added = new ArrayList<>();
 
-    /**
-     * The object of the same class that has taken the place of one without an identity.
-     */
+    /** The object that has taken the place of one of its class without an identity. */
     private final IdentityHashMap<JsonNode, JsonNode> successors = new IdentityHashMap<>();
 
     /** The map keys of the objects in both states. */
-    private final IdentityHashMap<JsonNode, String> keys = new IdentityHashMap<>();
+    private final IdentityHashMap<JsonNode, Object> keys = new IdentityHashMap<>();
 
     /**
      * Find the unknown fields.
@@ -132,8 +127,8 @@ final class UnknownFields {
             progress = this.matched.size() + opened.size();
             matchBy(this.trees::contentOf, this.removed, this.added, false);
             matchBy(this::identityOf, this.removed, this.added, false);
-            if (progress == this.matched.size() + opened.size() && !openChanged(opened)) {
-                openOthers(opened);
+            if (progress == this.matched.size() + opened.size()) {
+                openUnmatched(opened);
             }
         }
         Map<Class<?>, Set<Object>> arrived = unmatched(this.added)
@@ -141,22 +136,24 @@ final class UnknownFields {
         unmatched(this.removed).filter(this::hasValues).forEach((one) -> {
             Set<Object> labels = arrived.getOrDefault(this.trees.classOf(one), Set.of());
             Object label = labelOf(one);
-            Assert.state(labels.isEmpty() || label != NO_LABEL && !labels.contains(label) && !labels
-                .contains(NO_LABEL), () -> "the write changes or replaces state"
+            if (!labels.isEmpty() && (label == NO_LABEL || labels.contains(label) || labels.contains(NO_LABEL))) {
+                throw new IllegalStateException("the write changes or replaces state"
                         + JsonTrees.findPath(this.known, (node) -> node == one)
                         + ", which no property 'id' or map key identifies. This release can only remove that object,"
                         + " in a write that adds no other of its class");
+            }
         });
         this.matches.forEach((after, before) -> fieldsOf(before).forEach(after.asObject()::putIfAbsent));
     }
 
-    /**
-     * Compare the parts of objects that have changed in place, and return whether any
-     * has.
-     */
-    private boolean openChanged(Set<JsonNode> opened) {
-        int count = opened.size();
-        unmatched(this.removed).toList().forEach((before) -> {
+    /** Continue with the parts of the objects that have no match. */
+    private void openUnmatched(Set<JsonNode> opened) {
+        // An equal part of an object with another ID or key is another part.
+        Set<Class<?>> replacing = unmatched(this.added).filter((one) -> labelOf(one) != NO_LABEL)
+            .map(this.trees::classOf)
+            .collect(Collectors.toSet());
+        Stream<JsonNode> arrived = unmatched(this.added);
+        unmatched(this.removed).forEach((before) -> {
             JsonNode after = this.successors.get(before);
             if (after != null && !this.matched.contains(after) && opened.add(before)) {
                 opened.add(after);
@@ -165,20 +162,12 @@ final class UnknownFields {
                 }
                 compareParts(before, after);
             }
+            else if ((labelOf(before) == NO_LABEL || !replacing.contains(this.trees.classOf(before)))
+                    && opened.add(before)) {
+                compareParts(before, MissingNode.getInstance());
+            }
         });
-        return opened.size() > count;
-    }
-
-    private void openOthers(Set<JsonNode> opened) {
-        // An equal part of an object with another ID or key is another part.
-        Set<Class<?>> replacing = unmatched(this.added).filter((one) -> labelOf(one) != NO_LABEL)
-            .map(this.trees::classOf)
-            .collect(Collectors.toSet());
-        unmatched(this.removed)
-            .filter((one) -> labelOf(one) == NO_LABEL || !replacing.contains(this.trees.classOf(one)))
-            .filter(opened::add)
-            .forEach((one) -> compareParts(one, MissingNode.getInstance()));
-        unmatched(this.added).filter(opened::add).forEach((one) -> compareParts(MissingNode.getInstance(), one));
+        arrived.filter(opened::add).forEach((after) -> compareParts(MissingNode.getInstance(), after));
     }
 
     /**
@@ -191,14 +180,14 @@ final class UnknownFields {
             matchBy(this::identityOf, before.values(), after.values(), false);
         }
         else if (before.isObject() && after.isObject() && this.trees.classOf(before) == this.trees.classOf(after)) {
-            if (before == this.known || (idOf(before).isPresent() ? idOf(before).equals(idOf(after))
+            if (before == this.known || (this.trees.hasId(before) ? identityOf(before).equals(identityOf(after))
                     : identified || this.trees.contentOf(before) == this.trees.contentOf(after))) {
                 this.matches.put(after, before);
                 Collections.addAll(this.matched, before, after);
                 compareParts(before, after);
                 return;
             }
-            if (idOf(before).isEmpty()) {
+            if (!this.trees.hasId(before)) {
                 this.successors.put(before, after);
             }
         }
@@ -238,21 +227,15 @@ final class UnknownFields {
         return List.copyOf(parts).stream().filter((part) -> !this.matched.contains(part));
     }
 
-    private Optional<Integer> idOf(JsonNode object) {
-        return (object.hasNonNull(ID) && this.trees.isField(object, ID))
-                ? Optional.of(this.trees.contentOf(object.path(ID))) : Optional.empty();
-    }
-
     /** Return the class and the ID, or a value that equals no other. */
     private Object identityOf(JsonNode part) {
-        return idOf(part).isPresent() ? List.of(this.trees.classOf(part), idOf(part)) : new Object();
+        return this.trees.hasId(part) ? List.of(this.trees.classOf(part), labelOf(part)) : new Object();
     }
 
     /** Return the ID or map key, which shows that two objects are different ones. */
     private Object labelOf(JsonNode object) {
-        return idOf(object).<Object>map(Function.identity())
-            .or(() -> Optional.ofNullable(this.keys.get(object)))
-            .orElse(NO_LABEL);
+        return this.trees.hasId(object) ? this.trees.contentOf(object.path("id"))
+                : this.keys.getOrDefault(object, NO_LABEL);
     }
 
     private boolean hasValues(JsonNode object) {

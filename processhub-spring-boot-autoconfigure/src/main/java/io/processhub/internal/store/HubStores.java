@@ -12,16 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param memory the store of the types that are not durable
  * @param durable the store of the durable types, or {@code null} if the hub has none
- * @param chosen whether the application has a database or has chosen a store
  */
-public record HubStores(StateStore memory, @Nullable DurableStateStore durable, Predicate<String> durableTypes,
-        boolean chosen) {
+public record HubStores(StateStore memory, @Nullable DurableStateStore durable, Predicate<String> durableTypes) {
 
     private static final StateQueries NO_QUERIES = (_) -> null;
-
-    public HubStores(StateStore memory, @Nullable DurableStateStore durable, Predicate<String> durableTypes) {
-        this(memory, durable, durableTypes, true);
-    }
 
     public HubStores(StateStore memory) {
         this(memory, null, (_) -> false);

@@ -143,13 +143,13 @@ class SafeStartupClusterTest {
 
     @Tag("variation")
     @Test
-    void anIdempotencyKeyWithoutADatabaseIsAChoice() {
+    void anIdempotencyKeyNeedsAStateAndThereforeAChoice() {
         List<Class<?>> sources = List.of(TestApplications.Plain.class, FieldWallet.class);
         CallOptions keyed = CallOptions.defaults().withIdempotencyKey("first");
         ProcessHubTemplate hub = start(sources);
         assertThatExceptionOfType(ChildCallException.class)
             .isThrownBy(() -> hub.entity(Wallet.class, "1", keyed).deposit())
-            .withMessageContaining(IN_MEMORY);
+            .withMessageContaining("State");
         assertThat(deposit(hub)).isOne();
         this.applications.close();
         assertThat(start(WALLETS, IN_MEMORY).entity(Wallet.class, "1", keyed).deposit()).isOne();

@@ -262,6 +262,12 @@ class UnknownFieldsTest {
     }
 
     @Test
+    void typeIdIsNoIdentity() {
+        assertThatThrownBy(() -> write("{'shape':{'id':'round','v':1,'x':1}}", new Frame(new Circle(2))))
+            .hasMessageContaining("changes or replaces");
+    }
+
+    @Test
     void negativeZeroIsPreserved() {
         assertThat(write("{'degrees':1.0,'x':-0.0}", new Temperature(-0.0))).isEqualTo("{\"degrees\":-0.0,\"x\":-0.0}");
     }
@@ -278,12 +284,12 @@ class UnknownFieldsTest {
     }
 
     @Test
-    void fieldThatTheNextReadWouldReinterpretIsRejectedWithItsPath() {
+    void fieldThatTheNextReadWouldReinterpretIsRejected() {
         String stored = "{'plain':{'v':1,'x':2},'aliased':null,'converted':null}";
         assertThatThrownBy(() -> write(stored, new Conversions(null, new Item(1), null)))
-            .hasMessageContaining("a field that this release has, at state.aliased.v");
+            .hasMessageContaining("a field that this release has");
         assertThatThrownBy(() -> write(stored, new Conversions(null, null, new Item(1))))
-            .hasMessageContaining("another class, at state.converted");
+            .hasMessageContaining("another class, " + Other.class.getName());
     }
 
     @Test
@@ -424,6 +430,10 @@ class UnknownFieldsTest {
     }
 
     record Drafts(Map<String, Draft> all) {
+    }
+
+    record Frame(@JsonTypeInfo(use = JsonTypeInfo.Id.NAME,
+            property = "id") @JsonSubTypes(@JsonSubTypes.Type(value = Circle.class, name = "round")) Shape shape) {
     }
 
     record Temperature(double degrees) {
