@@ -76,11 +76,14 @@ public record Claim(MemberId member, long epoch, Role role, State state, int inc
         /** The standby is parked because the active replica is. */
         PARKED_WITH_ACTIVE,
 
-        /** The replica may have crashed its members, and waits for a trial start. */
-        AWAITING_TRIAL,
+        /**
+         * The replica may have crashed its members, and waits for a screening, in which
+         * it starts apart from other suspects.
+         */
+        AWAITING_SCREENING,
 
         /** The replica is the only such suspect that its member has started recently. */
-        ON_TRIAL,
+        IN_SCREENING,
 
         /** The replica is a suspect, and the cluster would not survive another crash. */
         QUARANTINED_UNTIL_JOIN,
@@ -88,7 +91,7 @@ public record Claim(MemberId member, long epoch, Role role, State state, int inc
         /** The replica is temporary, and gets no second chance to crash a member. */
         QUARANTINED_TEMPORARY,
 
-        /** The replica's member was lost during its trial. */
+        /** The replica's member was lost during its screening. */
         QUARANTINED;
 
         /**
@@ -109,11 +112,12 @@ public record Claim(MemberId member, long epoch, Role role, State state, int inc
 
         /**
          * Return whether the replica is suspected of crashing its members.
-         * @return {@code true} before and during a trial, and in quarantine
+         * @return {@code true} before and during a screening, and in quarantine
          */
         public boolean isSuspect() {
             return switch (this) {
-                case AWAITING_TRIAL, ON_TRIAL, QUARANTINED_UNTIL_JOIN, QUARANTINED_TEMPORARY, QUARANTINED -> true;
+                case AWAITING_SCREENING, IN_SCREENING, QUARANTINED_UNTIL_JOIN, QUARANTINED_TEMPORARY, QUARANTINED ->
+                    true;
                 case HEALTHY, RECOVERING, RELAPSING, FAILING, PARKED_WITH_ACTIVE -> false;
             };
         }

@@ -29,11 +29,12 @@ import java.time.Duration;
  * quarantined instead, unless a temporary child with the same type and arguments runs on
  * a surviving member, and the suspect is no newer than the surviving temporary children
  * of its type.</li>
- * <li>After two losses, a child that stands out is started later, on trial. The others
- * are taken over at once.</li>
- * <li>After three losses, all are started on trial, oldest first, in up to eight groups.
- * This takes five losses for a child that has moved between two losses, because its
- * member may keep crashing for unrelated reasons.</li>
+ * <li>After two losses, a child that stands out is started later, in a
+ * <em>screening</em>, which shows whether it crashes its member. The others are taken
+ * over at once.</li>
+ * <li>After three losses, all are screened, oldest first, in up to eight groups. This
+ * takes five losses for a child that has moved between two losses, because its member may
+ * keep crashing for unrelated reasons.</li>
  * </ul>
  * <p>
  * A child is healthy if it is not quarantined and has not been through two losses in a
@@ -41,23 +42,23 @@ import java.time.Duration;
  * its type mostly share their arguments and none has the suspect's, or if it was created
  * recently and is the newest of its type. A range of entities never stands out.
  * <p>
- * A trial lasts 1.5 times the time between the previous takeover and crash, plus 2
+ * A screening lasts 1.5 times the time between the previous takeover and crash, plus 2
  * seconds, but no longer than the crash window. If a member is lost while only one child
- * is on trial, that child is quarantined, and the others are taken over at once.
+ * is in screening, that child is quarantined, and the others are taken over at once.
  * <p>
  * If another crash would cost the last member or the quorum, a child that stands out is
  * quarantined provisionally. Its error then reads
- * {@code Quarantined until another member joins}. Its trial starts once the cluster can
- * afford to lose a member, and at least 10 seconds after the join. If another suspect has
- * just started on the same member, the trial waits for up to one crash window, so that
- * the hub can attribute a further crash. If a lost member returns without having
+ * {@code Quarantined until another member joins}. Its screening starts once the cluster
+ * can afford to lose a member, and at least 10 seconds after the join. If another suspect
+ * has just started on the same member, the screening waits for up to one crash window, so
+ * that the hub can attribute a further crash. If a lost member returns without having
  * restarted, its loss does not count, and the children that it delayed or quarantined
  * start at once.
  * <p>
  * The quarantine has these limits:
  * <ul>
- * <li>A faulty child that does not stand out is found only by the trials after the third
- * loss, so it crashes at least four members.</li>
+ * <li>A faulty child that does not stand out is found only by the screenings after the
+ * third loss, so it crashes at least four members.</li>
  * <li>Unrelated crashes can delay or quarantine an innocent child, particularly a
  * temporary one with unique arguments.</li>
  * <li>The crash window begins at the takeover, so it must also cover the wait for a

@@ -164,8 +164,7 @@ class KubernetesRolloutTest {
         eventually().untilAsserted(() -> {
             String reason = reason(broken);
             assertThat(Connections.TYPES).filteredOn((type) -> !type.equals("unaffected"))
-                .allSatisfy((type) -> assertThat(reason).containsPattern(
-                        "type '" + type + "' has not worked[^']* Child '" + type + "[^']*' failed in its trial"));
+                .allSatisfy((type) -> assertThat(reason).contains("Type '" + type + "' has failed its trial"));
         });
         // A child that keeps failing would now pass its role on, or be relocated.
         int probes = broken.readinessProbes.get();

@@ -11,6 +11,7 @@ import io.processhub.ChildKey;
 import io.processhub.Hub;
 import io.processhub.Member;
 import io.processhub.Quorum;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.actuate.MessageBacklog;
 import io.processhub.internal.actuate.TlsHealth;
 import io.processhub.internal.actuate.UnhealthyChildren;
@@ -138,7 +139,8 @@ public final class HubHealthIndicator implements HealthIndicator {
             details.put("blocked",
                     Map.of("count", Math.max(blocked.size(), hub.monitor().blockedCount()), "longest", blocked));
         }
-        List<String> unproven = hub.members().stream().filter(Member::isUnproven).map(Member::name).toList();
+        Map<String, String> unproven = new LinkedHashMap<>();
+        hub.probations().forEach((member, status) -> unproven.put(member.address(), status.describe()));
         if (!unproven.isEmpty()) {
             details.put("unprovenMembers", unproven);
         }
@@ -208,7 +210,8 @@ public final class HubHealthIndicator implements HealthIndicator {
 
     private Optional<String> objection(UnhealthyChildren unhealthy) {
         if (this.needsProof) {
-            return Optional.ofNullable(this.hub.probationObjection());
+            return Optional.ofNullable(this.hub.probations().get(this.hub.localMember().id()))
+                .map(ProbationStatus::describe);
         }
         return this.hub.untriedTypes()
             .stream()

@@ -25,6 +25,17 @@ public record SourceStatus(@Nullable String problem, int failedPolls, int return
     /** The status of a source that has not been polled. */
     public static final SourceStatus NONE = new SourceStatus(null, 0, 0, 0, 0, Duration.ZERO, 0, List.of());
 
+    /**
+     * A source with at most this many children may remove any share of them at once. With
+     * so few children, a large share does not suggest a wrong result.
+     */
+    private static final int SMALL_SET = 10;
+
+    /** Return whether so many children are missing that a poll's result may be wrong. */
+    public static boolean areTooMany(long missing, int total, double maxShare) {
+        return total > SMALL_SET && missing > maxShare * total;
+    }
+
     /** Describe what an operator should know, if anything. */
     public Optional<String> describe() {
         List<String> parts = new ArrayList<>();

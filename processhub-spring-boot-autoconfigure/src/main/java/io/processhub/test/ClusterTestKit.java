@@ -194,8 +194,10 @@ public final class ClusterTestKit implements AutoCloseable {
         TestMember member = member(context, network);
         this.members.add(member);
         awaitMembers(this.members);
-        await("all members accept children").until(() -> this.members.stream()
-            .allMatch((other) -> other.hub().members().stream().allMatch(this::isUpOrHalted)));
+        // A trial of children that send no heartbeat takes a minute.
+        await("all members accept children").atMost(Duration.ofMinutes(3))
+            .until(() -> this.members.stream()
+                .allMatch((other) -> other.hub().members().stream().allMatch(this::isUpOrHalted)));
         return member;
     }
 

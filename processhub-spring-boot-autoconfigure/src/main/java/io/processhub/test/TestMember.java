@@ -9,6 +9,7 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Role;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.type.ChildTypes;
@@ -121,7 +122,8 @@ public final class TestMember {
     }
 
     boolean isHalted() {
-        return this.local.isHalted();
+        ProbationStatus probation = this.local.probations().get(this.id);
+        return probation != null && probation.halted();
     }
 
 }

@@ -75,7 +75,7 @@ function memberTable(context) {
   return table([
     ["Member", (member) => [memberLabel(summary, member.id),
       h("small", { title: Object.entries(member.labels).map((label) => label.join("=")).join("\n") }, notes(member))], "lead"],
-    ["Status", (member) => statePill(member.status)],
+    ["Status", (member) => [statePill(member.status), member.unproven && h("small", { class: "unproven" }, member.unproven)]],
     ["Children", (member) => h("a", { class: `load ${color(member.id)}`, href: href("children", { member: address(member.id) }), "aria-label": `${children(member.active)} on ${member.name}` },
       number(member.active), h("span", { class: "meter" }, h("span", { style: `width: ${(100 * member.active) / most}%` })))],
     ["Actions", (member) => ["UP", "UNPROVEN", "CORDONED"].includes(member.status)

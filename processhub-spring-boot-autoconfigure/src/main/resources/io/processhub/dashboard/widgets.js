@@ -20,7 +20,7 @@ const OTHER_STATES = {
   UNREACHABLE: ["Unreachable", "bad", "Not visible to the member that serves this page"],
   ACTIVE: ["Active", "good", "Has an instance on a member"], PASSIVATED: ["Passivated", "plain", "Stored, and activated by the next call"],
   UP: ["Up", "good"], CORDONED: ["Cordoned", "warn", "Keeps its children, but receives no new ones"], DRAINING: ["Draining", "warn"],
-  UNPROVEN: ["Unproven", "warn", "Borrows a few children until it has shown that it works. Its health says what is missing"],
+  UNPROVEN: ["On trial", "plain", "Borrows a few children until it has shown that it works"],
   COMPLETED: ["Completed", "good"], STOPPED: ["Stopped", "plain"], SUCCEEDED: ["Succeeded", "good"], INTERRUPTED: ["Interrupted", "warn"],
 };
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Quorum;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
@@ -54,9 +55,10 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
      *
      * @param status the member's status, or {@code UNREACHABLE}
      * @param version the version of its application, which may be empty
+     * @param unproven what it has yet to prove, if anything
      */
     public record MemberRow(String id, String name, String status, double weight, String version,
-            Map<String, String> labels, int active, int standby) {
+            Map<String, String> labels, int active, int standby, @Nullable String unproven) {
     }
 
     /** A problem that is not the state of a child. */
@@ -75,13 +77,15 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
                         : "Other instances run outside this cluster", problem.toString())));
         List<MemberRow> rows = new ArrayList<>();
         for (Member member : members) {
+            ProbationStatus probation = hub.probations().get(member.id());
             rows.add(new MemberRow(member.id().value(), member.labels().getOrDefault(Member.NAME_LABEL, member.name()),
                     member.status().name(), member.weight(), member.application().version(), member.labels(),
-                    census.active(member.id()), census.standby(member.id())));
+                    census.active(member.id()), census.standby(member.id()),
+                    (probation != null) ? probation.reason() : null));
         }
         for (MemberId lost : census.unreachable()) {
             rows.add(new MemberRow(lost.value(), lost.address(), ChildCensus.UNREACHABLE, 1, "", Map.of(),
-                    census.active(lost), census.standby(lost)));
+                    census.active(lost), census.standby(lost), null));
         }
         return new HubSummary(operated.id(), hub.isAlive(), hub.localMember().id().value(), hub.quorum(),
                 operated.config().strategies(), operated.config().expectedFailover(), hub.areMovesPaused(),
@@ -102,11 +106,14 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         hub.messages().pauses().describe(MAX_BLOCKED).forEach((pause) -> add(warnings, "Messages are paused", pause));
         add(warnings, "The last request to the arbiter database failed", vitals.arbiterFailure());
         List<Member> members = hub.members();
-        members.stream()
-            .filter(Member::isUnproven)
-            .forEach((member) -> add(warnings, "Member " + member.name() + " has not proved itself",
-                    member.id().equals(hub.localMember().id()) ? values.error(hub.probationObjection(), null)
-                            : "If this lasts, its release is halted. Its health names the cause."));
+        for (Member member : members) {
+            ProbationStatus probation = hub.probations().get(member.id());
+            if (probation != null && probation.halted() && !member.isLeaving()) {
+                add(warnings, "Member " + member.name() + " is halted, and stays unready",
+                        new ProbationStatus(probation.reason(), values.error(probation.error(), null), true)
+                            .describe());
+            }
+        }
         if (!members.isEmpty() && members.stream().noneMatch((member) -> member.isUp() || member.isUnproven())) {
             add(warnings, "No member accepts children",
                     "All are cordoned or leaving, so no child can start or be taken over.");

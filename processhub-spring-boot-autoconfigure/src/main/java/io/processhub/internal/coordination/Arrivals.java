@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
@@ -34,6 +35,9 @@ final class Arrivals {
 
     private final LeaseTimes times;
 
+    /** Receives the cause if a bean cannot be created, or not in time. */
+    private final BiConsumer<ChildKey, String> onFailure;
+
     private final Map<ChildKey, Arrival> arrivals = new HashMap<>();
 
     private final Map<String, PrepareResponse> responses = new LinkedHashMap<>();
@@ -41,12 +45,13 @@ final class Arrivals {
     private final Map<String, List<ChildKey>> arrived = new LinkedHashMap<>();
 
     Arrivals(LocalMember member, LocalChildren children, QuorumStatus quorums, StrategyCalls strategies,
-            LeaseTimes times) {
+            LeaseTimes times, BiConsumer<ChildKey, String> onFailure) {
         this.member = member;
         this.children = children;
         this.quorums = quorums;
         this.strategies = strategies;
         this.times = times;
+        this.onFailure = onFailure;
     }
 
     private static final class Arrival {
@@ -95,6 +100,11 @@ final class Arrivals {
             Arrival known = this.arrivals.put(spec.key(), arrival);
             if (known == null) {
                 this.member.outbox().add(new Effect.PrepareChild(spec));
+                this.member.later(this.strategies.migrationTimeout(), () -> {
+                    if (this.arrivals.get(spec.key()) == arrival && !arrival.built) {
+                        this.onFailure.accept(spec.key(), "Its bean was not created within the timeout of a move.");
+                    }
+                });
             }
             else if (known.built) {
                 arrival.built = true;
@@ -132,6 +142,7 @@ final class Arrivals {
         else if (failure != null) {
             this.arrivals.remove(prepared.key());
             responseTo(arrival.from).failures().put(prepared.key(), failure);
+            this.onFailure.accept(prepared.key(), failure);
         }
         else {
             arrival.built = true;

@@ -112,7 +112,7 @@ final class CoordinatorParts {
 
         this.children = new LocalChildren(member, this.registry::runsAgain);
         this.roles = new Roles(member, this.quorum, strategies, times);
-        this.arrivals = new Arrivals(member, this.children, quorums, strategies, times);
+        this.arrivals = new Arrivals(member, this.children, quorums, strategies, times, this::creationFailed);
         this.crashes = new CrashHistory(member, settings.crashWindow());
         // With the database as arbiter, a single member is enough to run children.
         boolean arbitrated = this.quorum.voting().isRequired()
@@ -134,9 +134,9 @@ final class CoordinatorParts {
         this.pauses = new PauseRequests(member, view, calls, this.quorum);
         this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings,
                 relocations);
-        this.lender = new Lender(member, this.children, view, this.moveRequests, settings.restart());
+        this.lender = new Lender(member, this.children, strategies, this.moveRequests);
         this.probation = new Probation(member, this.children, this.registry, quorums, this.effectiveSettings,
-                this.moveRequests, new TrialCandidates(member, view, strategies, this.lender));
+                this.moveRequests);
         this.untried = new UntriedTypes(member, this.children, this.registry);
         this.mapResponses = new MapResponseHandler(member, this.registry, this.startHandler, this.stops, this.pauses,
                 retryDelay);
@@ -163,6 +163,10 @@ final class CoordinatorParts {
         this.firstLoad = new FirstLoadRetries(member, retryDelay);
         this.stalled = new StalledChildren(member, this.children, this.registry, this.quorum, this.roles, this.limits);
         this.rebalancing = new Rebalancing(member, this.scan::isSettled, retryDelay);
+    }
+
+    private void creationFailed(ChildKey key, String error) {
+        this.probation.failed(key, error, false);
     }
 
     /** Return an upper bound for all epochs that are known to have been granted. */

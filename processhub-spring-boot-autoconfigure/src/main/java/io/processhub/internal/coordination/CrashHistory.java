@@ -133,7 +133,7 @@ final class CrashHistory {
     }
 
     /**
-     * Record a takeover. A count of 0 clears the history: the child has run on trial
+     * Record a takeover. A count of 0 clears the history: the child has run in screening
      * without crashing its member (see {@link Quarantine}).
      */
     void record(ChildRecord row, Claim claim, int crashes) {

@@ -12,6 +12,7 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.SourceStatus;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CallMessage;
@@ -22,6 +23,7 @@ import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.StallStep;
 import io.processhub.internal.protocol.VotingMessage;
@@ -29,6 +31,7 @@ import io.processhub.internal.quorum.QuorumStatus;
 import io.processhub.internal.registry.MembershipHandshake;
 import io.processhub.internal.registry.Registry;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,14 +195,14 @@ public final class HubCoordinator {
         return this.parts.stalled.counts();
     }
 
-    /** See {@link Probation#objection()}. May be called from any thread. */
-    public @Nullable String probationObjection() {
-        return this.parts.probation.objection();
+    /** See {@link MembershipView#probations()}. May be called from any thread. */
+    public Map<MemberId, ProbationStatus> probations() {
+        return this.member.membership().probations();
     }
 
-    /** See {@link Probation#isHalted()}. May be called from any thread. */
-    public boolean isHalted() {
-        return this.parts.probation.isHalted();
+    /** Return why this member is not proven, if so. May be called from any thread. */
+    public @Nullable ProbationStatus probation() {
+        return probations().get(this.member.self());
     }
 
     /** See {@link Probation#doubtedSources()}. May be called from any thread. */
@@ -358,10 +361,7 @@ public final class HubCoordinator {
                 this.parts.firstLoad.scanned(scanned);
             }
             case CoordinatorInput.ScanFailed failed -> this.parts.firstLoad.failed(failed.scan());
-            case CoordinatorInput.ChildPrepared prepared -> {
-                this.parts.arrivals.prepared(prepared);
-                this.parts.probation.prepared(prepared);
-            }
+            case CoordinatorInput.ChildPrepared prepared -> this.parts.arrivals.prepared(prepared);
             case CoordinatorInput.WorkEnded ended -> this.parts.migration.onWorkEnded(ended);
             case CoordinatorInput.MoveRejected refused -> this.parts.migration.onMoveRejected(refused);
             case CoordinatorInput.EpochsRequested request -> this.parts.restarts.requestEpochs(request);
@@ -415,11 +415,14 @@ public final class HubCoordinator {
 
     private void exited(CoordinatorInput.ChildExited exit) {
         LocalChild child = this.parts.children.find(exit.key(), exit.epoch(), exit.incarnation());
-        if (child != null && child.phase().hasThread() && this.parts.probation.exiting(child, exit.reason())) {
-            this.parts.restarts.exitedOnLoan(child, exit.reason());
-        }
-        else {
-            this.parts.restarts.exited(exit);
+        boolean borrowed = child != null && child.phase().hasThread()
+                && this.parts.moveRequests.borrowed().contains(exit.key());
+        this.parts.restarts.exited(exit, borrowed);
+        if (borrowed && child != null && (child.phase() == ChildPhase.PARKED
+                || (child.phase() == ChildPhase.WAITING && !child.condition().isRunning()))) {
+            this.parts.probation.failed(exit.key(),
+                    (exit.reason() instanceof ExitReason.Failed failed) ? failed.error() : "It has returned at once.",
+                    child.phase() == ChildPhase.PARKED);
         }
     }
 
@@ -452,7 +455,10 @@ public final class HubCoordinator {
             case Message.StartPermits permits -> this.parts.limits.receive(permits);
             case Message.PermittedMoves moves -> this.parts.limits.receive(moves);
             case Message.ActiveFailures failures -> this.parts.restarts.receive(failures);
-            case Message.LoanRequest request -> this.parts.lender.receive(request);
+            case Message.LoanRequest request -> {
+                this.parts.lender.receive(request);
+                this.parts.probation.receive(request);
+            }
             case Message.LoanOffer offer -> this.parts.probation.receive(offer);
             case Message.Records rows -> this.parts.registry.receive(rows);
             case Message.GossipRecords rumours -> this.parts.registry.receive(rumours);

@@ -81,9 +81,6 @@ final class LocalChild {
      */
     private boolean freezeRejected;
 
-    /** Whether the running child has rejected the move for a loan. */
-    private boolean loanRejected;
-
     /** Whether the child has migrated here and its bean has not been created yet. */
     private boolean arriving;
 
@@ -309,16 +306,24 @@ final class LocalChild {
 
     /** Return how well the active replica works, and whether it can move. */
     WorkStatus status(Instant now) {
-        if (isStuck() || this.loanRejected) {
-            return WorkStatus.IMMOVABLE;
-        }
-        WorkStatus status = this.condition.status(now);
         boolean held = this.phase == ChildPhase.PARKED || current().condition().isSuspect();
-        return (held && !status.isDown()) ? WorkStatus.FAILING : status;
+        return isStuck() ? WorkStatus.STUCK : held ? WorkStatus.DOWN : this.condition.status(now);
     }
 
-    void clearLoanRejection() {
-        this.loanRejected = false;
+    /** Return whether the active replica has shown that it works on this member. */
+    boolean hasWorked(Instant now) {
+        return this.phase != ChildPhase.STOPPING && this.phase != ChildPhase.PARKED && this.condition.hasWorked(now);
+    }
+
+    /** Discard the restart history, the error and any backoff. A quarantine remains. */
+    void clearFailures() {
+        if (!current().condition().isSuspect()) {
+            this.condition.reset(this.condition.policy());
+            this.condition.setProblem(null);
+            if (this.phase == ChildPhase.WAITING || this.phase == ChildPhase.PARKED) {
+                awaitStart();
+            }
+        }
     }
 
     void stopping() {
@@ -347,7 +352,6 @@ final class LocalChild {
             this.phase = ChildPhase.RUNNING;
             this.freezing = false;
             this.freezeRejected = true;
-            this.loanRejected = true;
         }
         return continues;
     }
@@ -482,10 +486,10 @@ final class LocalChild {
 
     /**
      * Allow a child that was held back to start.
-     * @param trial the problem that marks its trial, or {@code null} for none
+     * @param screening the problem that marks its screening, or {@code null} for none
      */
-    void release(@Nullable Problem trial) {
-        this.condition.setProblem(trial);
+    void release(@Nullable Problem screening) {
+        this.condition.setProblem(screening);
         awaitStart();
     }
 
@@ -510,7 +514,6 @@ final class LocalChild {
         this.phase = ChildPhase.RUNNING;
         this.args = this.spec.args();
         this.freezeRejected = false;
-        this.loanRejected = false;
         this.epochsAbove = 0;
         this.renewal = 0;
         this.nextPauseAttempt = null;
@@ -522,17 +525,18 @@ final class LocalChild {
 
     /**
      * Record that the child's thread has ended.
+     * @param borrowed whether it is on loan, and so stays although its start has failed
      * @return the restart policy's decision, or {@code null} if the registry record
      * determines what happens next
      */
-    @Nullable RestartDecision exited(ExitReason reason, Instant now) {
+    @Nullable RestartDecision exited(ExitReason reason, boolean borrowed, Instant now) {
         boolean timedOut = this.fenced && reason instanceof ExitReason.Failed;
         if (this.phase == ChildPhase.STOPPING && !timedOut && !RestartHistory.isDone(this.condition.policy(), reason)
                 || reason instanceof ExitReason.Stopped) {
             this.phase = ChildPhase.STOPPED;
             return null;
         }
-        if (this.arriving && reason instanceof ExitReason.Failed failed) {
+        if (this.arriving && !borrowed && reason instanceof ExitReason.Failed failed) {
             this.arriving = false;
             this.relocationPending = true;
             this.phase = ChildPhase.STOPPED;

@@ -161,6 +161,15 @@ final class LocalChildren {
         }
     }
 
+    /** Let a borrowed child leave without the failures that it has had here. */
+    void endLoan(ChildKey key) {
+        LocalChild child = get(key);
+        if (child != null) {
+            child.clearFailures();
+            reconsider(key);
+        }
+    }
+
     /** Check at a child's next reconciliation whether it belongs on another member. */
     void invalidatePlacement(ChildKey key) {
         this.mayMove.add(key);

@@ -124,10 +124,14 @@ final class MoveRequests {
 
     /** Replace the children that stay on this unproven member, and return the others. */
     void borrow(Set<ChildKey> keys) {
-        this.borrowed.stream().filter((key) -> !keys.contains(key)).sorted().forEach(this.children::reconsider);
+        this.borrowed.stream().filter((key) -> !keys.contains(key)).sorted().forEach(this.children::endLoan);
         this.borrowed.clear();
         this.borrowed.addAll(keys);
         this.onProbation |= !keys.isEmpty();
+        if (this.onProbation) {
+            // A child can arrive after its loan has ended.
+            this.children.keys().stream().filter((key) -> !keys.contains(key)).forEach(this.children::reconsider);
+        }
     }
 
     /** End the loans of a member that has proved itself. */
@@ -140,6 +144,15 @@ final class MoveRequests {
         this.onProbation = false;
     }
 
+    /**
+     * Return whether a local child is on loan, or is to move to a member other than the
+     * target.
+     */
+    boolean isPromisedToOther(ChildKey key, MemberId target) {
+        Order order = this.orders.get(key);
+        return this.borrowed.contains(key) || (order != null && !order.target().equals(target));
+    }
+
     /** Move the given local children, and no others, to an unproven member. */
     void lend(MemberId borrower, Set<ChildKey> wanted) {
         for (ChildKey key : new TreeSet<>(this.orders.keySet())) {
@@ -149,13 +162,12 @@ final class MoveRequests {
             }
         }
         for (ChildKey key : new TreeSet<>(wanted)) {
-            Order known = this.orders.get(key);
             boolean held = this.view.find(key)
                 .flatMap(ChildRecord::active)
                 .map(Claim::member)
                 .filter(this.member.self()::equals)
                 .isPresent();
-            if (held && (known == null || known.target().equals(borrower))) {
+            if (held && !isPromisedToOther(key, borrower)) {
                 order(key, borrower);
             }
         }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Prevents a child that crashes its member from crashing all members, one after another.
  * <p>
  * A crashed member cannot report the cause, so every child that it ran is a
- * <em>suspect</em>. The culprit is found by <em>trials</em>: suspects are started one
+ * <em>suspect</em>. The culprit is found by <em>screenings</em>: suspects are started one
  * group at a time, and each group gets enough time to crash the member. That time is the
  * group's <em>turn</em>.
  * <ul>
@@ -41,16 +41,16 @@ import org.jspecify.annotations.Nullable;
  * unless a healthy child has the same type and arguments.</li>
  * <li>If the new member is also lost shortly afterwards, suspects that resemble the
  * {@linkplain HealthyChildren healthy children} still start immediately. The others are
- * put on trial.</li>
- * <li>From the third crash on, all suspects are put on trial.</li>
+ * screened.</li>
+ * <li>From the third crash on, all suspects are screened.</li>
  * </ul>
- * A child is quarantined if its member is lost while it is the only suspect on trial.
+ * A child is quarantined if its member is lost while it is the only suspect in screening.
  */
 final class Quarantine {
 
     /**
-     * The maximum number of groups into which the suspects are divided for their trials.
-     * If a group crashes the member, that group is divided again.
+     * The maximum number of groups into which the suspects are divided for their
+     * screenings. If a group crashes the member, that group is divided again.
      */
     private static final int TURNS = 8;
 
@@ -73,12 +73,12 @@ final class Quarantine {
     private final IntSupplier requiredMembers;
 
     /**
-     * The local suspects that have not been started. They wait for their trial, or until
-     * the cluster can afford to lose another member.
+     * The local suspects that have not been started. They wait for their screening, or
+     * until the cluster can afford to lose another member.
      */
     private final Set<LocalChild> queue = new LinkedHashSet<>();
 
-    private List<LocalChild> onTrial = List.of();
+    private List<LocalChild> screened = List.of();
 
     private int groupSize = 1;
 
@@ -140,7 +140,7 @@ final class Quarantine {
         if (!wasRunning(lost)) {
             return null;
         }
-        if (lost.condition() == Condition.ON_TRIAL) {
+        if (lost.condition() == Condition.IN_SCREENING) {
             return Suspicions.of(Condition.QUARANTINED, lost.member());
         }
         if (isTemporary(row) && !hasHealthyTwin(row) && !isExplained(lost.member())) {
@@ -148,16 +148,16 @@ final class Quarantine {
         }
         int crashes = crashes(row, lost);
         if (crashes >= 2 && standsOut(row)) {
-            return Suspicions.of(canSpareMember() ? Condition.AWAITING_TRIAL : Condition.QUARANTINED_UNTIL_JOIN,
+            return Suspicions.of(canSpareMember() ? Condition.AWAITING_SCREENING : Condition.QUARANTINED_UNTIL_JOIN,
                     lost.member());
         }
         // Tolerate more crashes if the child has migrated since its last takeover. It may
         // have moved back to a restarted member that keeps failing for unrelated reasons.
         int limit = this.history.isTaker(row.key(), lost) ? 3 : 5;
-        // Skip the trial on a sole member: if it crashed, no member would be left to
+        // Skip the screening on a sole member: if it crashed, no member would be left to
         // observe the result.
         boolean witnessed = this.member.membership().members().size() > 1;
-        return (crashes >= limit && witnessed) ? Suspicions.of(Condition.AWAITING_TRIAL, lost.member()) : null;
+        return (crashes >= limit && witnessed) ? Suspicions.of(Condition.AWAITING_SCREENING, lost.member()) : null;
     }
 
     /**
@@ -178,14 +178,14 @@ final class Quarantine {
 
     /**
      * Return whether a member's crash is attributed to one child, because that child was
-     * on trial there alone. The member's other children are then not suspected.
+     * in screening there alone. The member's other children are then not suspected.
      */
     private boolean isExplained(MemberId lost) {
         return this.explained.computeIfAbsent(lost, (_) -> {
             boolean[] found = { false };
             this.view.forEach((row) -> found[0] |= row.claims()
                 .stream()
-                .anyMatch((claim) -> (claim.condition() == Condition.ON_TRIAL
+                .anyMatch((claim) -> (claim.condition() == Condition.IN_SCREENING
                         || claim.condition() == Condition.QUARANTINED)
                         && lost.equals(Objects.requireNonNull(claim.problem()).member())));
             return found[0];
@@ -203,7 +203,7 @@ final class Quarantine {
     }
 
     private static boolean wasRunning(Claim claim) {
-        return claim.condition().isSuspect() ? claim.condition() == Condition.ON_TRIAL
+        return claim.condition().isSuspect() ? claim.condition() == Condition.IN_SCREENING
                 : claim.state() != Claim.State.FAILED;
     }
 
@@ -211,7 +211,9 @@ final class Quarantine {
         return this.member.membership().up().size() > Math.max(1, this.requiredMembers.getAsInt());
     }
 
-    /** Delay the next trial until this child has had enough time to crash this member. */
+    /**
+     * Delay the next screening until this child has had enough time to crash this member.
+     */
     private void extendTurn(LocalChild started) {
         Duration observed = this.history.timeToCrash(started.key());
         Duration needed = observed.isZero() ? this.window.dividedBy(4)
@@ -278,7 +280,7 @@ final class Quarantine {
             }
             return false;
         }
-        if (this.window.isZero() || concernsPresentMember(claim) && condition != Condition.ON_TRIAL) {
+        if (this.window.isZero() || concernsPresentMember(claim) && condition != Condition.IN_SCREENING) {
             child.clearSuspicion();
             this.member.work().soon(child.key());
             return false;
@@ -334,19 +336,19 @@ final class Quarantine {
     private void check() {
         this.checkScheduled = false;
         // The turn of a suspect begins only when it has received its start permit.
-        Set<LocalChild> group = Set.copyOf(this.onTrial);
+        Set<LocalChild> group = Set.copyOf(this.screened);
         this.children.all()
             .filter((child) -> child.phase() == ChildPhase.QUEUED
                     && (group.contains(child) || this.history.recentCrashes(child.key()) >= 2))
             .forEach(this::extendTurn);
         if (!this.member.now().isBefore(this.turnEnds)) {
-            this.onTrial.forEach(this::acquit);
+            this.screened.forEach(this::acquit);
             this.queue.removeIf(
                     (child) -> this.children.get(child.key()) != child || !child.current().condition().isSuspect());
-            this.onTrial = nextGroup();
+            this.screened = nextGroup();
             beginTurn();
         }
-        if (this.queue.isEmpty() && this.onTrial.isEmpty()) {
+        if (this.queue.isEmpty() && this.screened.isEmpty()) {
             this.groupSize = 1;
         }
         else {
@@ -370,18 +372,18 @@ final class Quarantine {
     }
 
     private void beginTurn() {
-        if (this.onTrial.isEmpty()) {
+        if (this.screened.isEmpty()) {
             return;
         }
-        this.onTrial.forEach(this::extendTurn);
+        this.screened.forEach(this::extendTurn);
         this.member
-            .warn(("Starting a trial of %d child(ren), beginning with %s, to see whether they crash this member. "
-                    + "Other members were lost right after taking them over. %d more are waiting for a trial "
+            .warn(("Starting a screening of %d child(ren), beginning with %s, to see whether they crash this member. "
+                    + "Other members were lost right after taking them over. %d more are waiting for a screening "
                     + "(processhub.restart.crash-window).")
-                .formatted(this.onTrial.size(), this.onTrial.getFirst().key(),
-                        this.queue.size() - this.onTrial.size()));
-        Problem mark = (this.onTrial.size() == 1) ? Suspicions.of(Condition.ON_TRIAL, this.member.self()) : null;
-        for (LocalChild child : this.onTrial) {
+                .formatted(this.screened.size(), this.screened.getFirst().key(),
+                        this.queue.size() - this.screened.size()));
+        Problem mark = (this.screened.size() == 1) ? Suspicions.of(Condition.IN_SCREENING, this.member.self()) : null;
+        for (LocalChild child : this.screened) {
             this.queue.remove(child);
             release(child, mark);
         }

@@ -166,19 +166,24 @@ final class Restarts {
         }
     }
 
-    void exited(CoordinatorInput.ChildExited signal) {
+    /**
+     * Apply the restart policy to an instance that has ended.
+     * @param borrowed whether it is on loan. Its failures then do not count on other
+     * members, and it returns instead of being parked.
+     */
+    void exited(CoordinatorInput.ChildExited signal, boolean borrowed) {
         LocalChild child = this.children.find(signal.key(), signal.epoch(), signal.incarnation());
         if (child == null || !child.phase().hasThread()) {
             return;
         }
         this.member.work().soon(signal.key());
-        RestartDecision decision = child.exited(signal.reason(), this.member.now());
+        RestartDecision decision = child.exited(signal.reason(), borrowed, this.member.now());
         if (signal.deleted()) {
             child.markDeleted();
         }
         recordExit(child, signal.reason(), decision);
         ChildRecord row = this.registry.view().get(signal.key());
-        if (row != null && decision != null) {
+        if (row != null && decision != null && !borrowed) {
             this.roles.shareFailures(row, child);
         }
         if (decision instanceof RestartDecision.Restart restart) {
@@ -192,16 +197,9 @@ final class Restarts {
             }
             this.member.later(restart.delay(), () -> restart(child, signal.incarnation()));
         }
-        else if (decision instanceof RestartDecision.Park park && !child.needsRelocation()) {
+        else if (decision instanceof RestartDecision.Park park && !child.needsRelocation() && !borrowed) {
             this.member.publishEvent(new ProcessHubEvent.ChildParked(signal.key(), signal.epoch(), park.error()));
         }
-    }
-
-    /** End a borrowed child without counting its failure, so that it can return. */
-    void exitedOnLoan(LocalChild child, ExitReason reason) {
-        child.exited(new ExitReason.Stopped(), this.member.now());
-        recordExit(child, reason, null);
-        this.children.reconsider(child.key());
     }
 
     void receive(Message.ActiveFailures failures) {

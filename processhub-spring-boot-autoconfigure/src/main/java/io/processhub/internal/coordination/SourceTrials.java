@@ -1,10 +1,15 @@
 package io.processhub.internal.coordination;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.processhub.ChildKey;
 import io.processhub.ChildSource;
+import io.processhub.Member;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.SourceStatus;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.LocalMember;
@@ -29,46 +34,41 @@ final class SourceTrials {
         this.results.put(result.source(), result);
     }
 
-    boolean hasTried(String source) {
-        return this.results.containsKey(source);
-    }
-
     /** Return why sources keep this member unready, by name. */
-    Map<String, String> objections() {
-        Map<String, String> objections = new TreeMap<>();
+    Map<String, ProbationStatus> objections(List<Member> proven) {
+        Map<String, ProbationStatus> objections = new TreeMap<>();
         for (String source : this.member.membership().self().application().sources()) {
-            boolean polledElsewhere = this.member.membership()
-                .others()
-                .stream()
-                .anyMatch((other) -> !other.isUnproven() && other.application().sources().contains(source));
-            // A result that omits children stays doubtful if the other members are lost.
-            boolean hasResult = this.results.containsKey(source) && this.results.get(source).failure() == null;
-            String objection = (polledElsewhere || hasResult) ? objection(source) : null;
-            if (objection != null) {
-                objections.put(source, "source '" + source + "' " + objection);
+            if (proven.stream().anyMatch((other) -> other.application().sources().contains(source))) {
+                objections.compute(source, (_, _) -> objection(source));
             }
         }
         return objections;
     }
 
-    private @Nullable String objection(String source) {
+    private @Nullable ProbationStatus objection(String source) {
         CoordinatorInput.SourceTried result = this.results.get(source);
         SourceStatus elsewhere = this.member.membership().sources().getOrDefault(source, SourceStatus.NONE);
-        if (result == null || result.failure() != null) {
-            return (elsewhere.failedPolls() > 0) ? null : (result == null) ? "has not returned on this member yet"
-                    : "works elsewhere, but fails on this member: " + result.failure();
+        if ((result == null || result.failure() != null) && elsewhere.failedPolls() > 0) {
+            return null;
         }
-        int[] running = { -elsewhere.missing() };
-        int[] omitted = { -elsewhere.missing() };
+        if (result == null) {
+            return ProbationStatus.waiting("The member is polling source '" + source + "'.");
+        }
+        if (result.failure() != null) {
+            return new ProbationStatus("Source '" + source + "' fails only on this member.", result.failure(), true);
+        }
+        List<ChildKey> running = new ArrayList<>();
         this.view.forEach((row) -> {
             if (!row.isRemoved() && !row.isPaused() && source.equals(row.spec().metadata().get(ChildSource.METADATA))) {
-                running[0]++;
-                omitted[0] += result.returned().contains(row.key()) ? 0 : 1;
+                running.add(row.key());
             }
         });
-        return (omitted[0] <= result.maxOmittedShare() * running[0]) ? null : "omits " + omitted[0] + " of its "
-                + running[0] + " running children on this member. If this release"
-                + " is meant to remove them, raise its processhub.sources.max-stopped-share (1 allows any number)";
+        long omitted = running.stream().filter((key) -> !result.returned().contains(key)).count() - elsewhere.missing();
+        int total = running.size() - elsewhere.missing();
+        String reason = "Source '" + source + "' omits " + omitted + " of its " + total + " running children. If the"
+                + " release is meant to remove them, raise its processhub.sources.max-stopped-share (1 allows any number).";
+        return SourceStatus.areTooMany(omitted, total, result.maxOmittedShare())
+                ? new ProbationStatus(reason, null, true) : null;
     }
 
 }

@@ -176,7 +176,7 @@ final class StartLimits {
 
     /**
      * Queue the start of a child, unless it needs no permit or already has one. Children
-     * that have moved here or are on trial go first.
+     * that have moved here or are in screening go first.
      * @param start called when there is a permit; returns whether it was used
      * @return whether the start was queued
      */

@@ -101,7 +101,13 @@ final class StrategyCalls {
         return ownersAmong(this.member.membership().up(), specs);
     }
 
-    @Nullable Map<ChildKey, List<Member>> ownersAmong(List<Member> members, Collection<ChildSpec> specs) {
+    /** Return whether the strategy would place a child on a member if it had no other. */
+    boolean allows(Member candidate, ChildSpec spec) {
+        Map<ChildKey, List<Member>> owners = ownersAmong(List.of(candidate), List.of(spec));
+        return owners != null && !owners.getOrDefault(spec.key(), List.of()).isEmpty();
+    }
+
+    private @Nullable Map<ChildKey, List<Member>> ownersAmong(List<Member> members, Collection<ChildSpec> specs) {
         return owners(specs, placements(members));
     }
 

@@ -70,7 +70,7 @@ final class UntriedTypes {
     private void check() {
         Set<String> left = new TreeSet<>(this.types);
         this.children.all()
-            .filter((child) -> child.role() == Role.ACTIVE && child.status(this.member.now()).hasLasted())
+            .filter((child) -> child.role() == Role.ACTIVE && child.hasWorked(this.member.now()))
             .forEach((child) -> left.remove(child.spec().type()));
         this.types = left;
         if (!left.isEmpty()) {

@@ -104,7 +104,8 @@ final class CallerUpdates {
     private Message.WorkerStatus status() {
         return new Message.WorkerStatus(this.member.localMember(),
                 this.member.isReady() && this.member.view().isLoaded(), this.entityTypes.get(), this.childTypes.get(),
-                this.member.view().isRejectingCalls(), this.limits, this.member.view().sources());
+                this.member.view().isRejectingCalls(), this.limits, this.member.view().sources(),
+                this.member.view().probation());
     }
 
     /**

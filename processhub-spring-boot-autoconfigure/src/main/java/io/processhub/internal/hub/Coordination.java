@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.Set;
 
 import io.processhub.Member;
+import io.processhub.MemberId;
 import io.processhub.Ownership;
 import io.processhub.Quorum;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.SourceStatus;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -39,8 +41,13 @@ record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership ownershi
     }
 
     @Override
-    public @Nullable String probationObjection() {
-        return this.coordinator.probationObjection();
+    public @Nullable ProbationStatus probation() {
+        return this.coordinator.probation();
+    }
+
+    @Override
+    public Map<MemberId, ProbationStatus> probations() {
+        return this.coordinator.probations();
     }
 
     @Override

@@ -5,8 +5,10 @@ import java.util.Map;
 import java.util.Set;
 
 import io.processhub.Member;
+import io.processhub.MemberId;
 import io.processhub.Ownership;
 import io.processhub.Quorum;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.SourceStatus;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EffectiveSettings;
@@ -104,13 +106,16 @@ interface HubView extends ChildSources.Coordinator {
     }
 
     /** Return why this member is not proven, or {@code null} if it is. */
-    default @Nullable String probationObjection() {
+    default @Nullable ProbationStatus probation() {
         return null;
     }
 
+    /** Return why members have not proved themselves. */
+    Map<MemberId, ProbationStatus> probations();
+
     @Override
     default boolean isProven() {
-        return probationObjection() == null;
+        return probation() == null;
     }
 
     @Override

@@ -30,6 +30,7 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.SourceStatus;
 import io.processhub.internal.call.CallerContext;
 import io.processhub.internal.entity.EntityMaintenance;
@@ -570,17 +571,9 @@ public final class LocalHub implements Hub {
         this.needsProof = true;
     }
 
-    /**
-     * Return why this member has not proved itself, or {@code null} if it has or need
-     * not.
-     */
-    public @Nullable String probationObjection() {
-        return this.run.view().probationObjection();
-    }
-
-    /** Return whether a child or a source has failed on this member in its probation. */
-    public boolean isHalted() {
-        return this.run.view() instanceof Coordination worker && worker.coordinator().isHalted();
+    /** Return why members, including this one, have not proved themselves. */
+    public Map<MemberId, ProbationStatus> probations() {
+        return this.run.view().probations();
     }
 
     /** Restart the parked replicas of some children, and return those children. */

@@ -2,6 +2,7 @@ package io.processhub.internal.hub;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +22,7 @@ import io.processhub.ProcessHubException;
 import io.processhub.Quorum;
 import io.processhub.Role;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.SourceStatus;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.EntityKeys;
@@ -248,6 +250,13 @@ final class WorkerView implements HubView {
     @Override
     public Map<String, SourceStatus> sources() {
         return this.catalog.stream().findFirst().map(Message.WorkerStatus::sources).orElse(Map.of());
+    }
+
+    @Override
+    public Map<MemberId, ProbationStatus> probations() {
+        Map<MemberId, ProbationStatus> unproven = new LinkedHashMap<>();
+        this.catalog.forEach((worker) -> unproven.compute(worker.member().id(), (_, _) -> worker.probation()));
+        return unproven;
     }
 
     boolean hasMetWorker() {

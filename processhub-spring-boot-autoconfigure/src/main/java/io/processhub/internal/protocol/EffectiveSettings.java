@@ -9,6 +9,7 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.Role;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.SourceStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,8 @@ public final class EffectiveSettings {
 
     private final Map<String, SourceStatus> sources = new TreeMap<>();
 
+    private @Nullable ProbationStatus probation;
+
     /**
      * Create an instance for a member that has not seen any other member yet.
      * @param strategies the strategies for this member's own settings
@@ -53,12 +56,18 @@ public final class EffectiveSettings {
     private void introduce() {
         this.member.membership()
             .profile(this.member.self(), new MemberProfile(this.own.values(), this.pause, this.own.startIntervals(),
-                    this.own.messageLimits(), this.sources));
+                    this.own.messageLimits(), this.sources, this.probation));
     }
 
     /** Put the status of a source into this member's profile, or remove it. */
     public void setSourceStatus(String source, @Nullable SourceStatus status) {
         this.sources.compute(source, (_, _) -> status);
+        introduce();
+    }
+
+    /** Put the reason why this member is not proven into its profile, or remove it. */
+    public void setProbation(@Nullable ProbationStatus status) {
+        this.probation = status;
         introduce();
     }
 

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.SourceStatus;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The information that a member sends in each {@link Message.Hello} in addition to its
@@ -19,12 +21,14 @@ import io.processhub.internal.SourceStatus;
  * limits
  * @param limits its limits of messages
  * @param sources the status of each child source that it polls, by name
+ * @param probation why it has not proved itself, or {@code null} if it has or need not
  */
 public record MemberProfile(Map<String, String> settings, MovePause pause, Map<String, Duration> startIntervals,
-        List<LimitMessage.Limit> limits, Map<String, SourceStatus> sources) {
+        List<LimitMessage.Limit> limits, Map<String, SourceStatus> sources, @Nullable ProbationStatus probation) {
 
     /** The profile of a member that has not sent one. */
-    public static final MemberProfile NONE = new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Map.of());
+    public static final MemberProfile NONE = new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Map.of(),
+            null);
 
     public MemberProfile {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));

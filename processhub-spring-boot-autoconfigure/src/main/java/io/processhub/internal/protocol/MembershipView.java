@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.SourceStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +77,8 @@ public final class MembershipView {
 
     private volatile Map<String, SourceStatus> sources = Map.of();
 
+    private volatile Map<MemberId, ProbationStatus> probations = Map.of();
+
     private boolean joinedRunningMember;
 
     public MembershipView(Member self) {
@@ -97,7 +101,7 @@ public final class MembershipView {
             .removeIf((known) -> !isPresent(known)
                     && this.byNode.values().stream().map(Member::id).noneMatch(known::equals));
         this.profiles.put(id, profile);
-        mergeSources();
+        mergeProfiles();
     }
 
     /**
@@ -108,10 +112,21 @@ public final class MembershipView {
         return this.sources;
     }
 
-    private void mergeSources() {
+    /**
+     * Return why members have not proved themselves, oldest first. May be called from any
+     * thread.
+     */
+    public Map<MemberId, ProbationStatus> probations() {
+        return this.probations;
+    }
+
+    private void mergeProfiles() {
         Map<String, SourceStatus> merged = new TreeMap<>();
         members().forEach((member) -> profile(member.id()).sources().forEach(merged::putIfAbsent));
         this.sources = merged;
+        Map<MemberId, ProbationStatus> unproven = new LinkedHashMap<>();
+        members().forEach((member) -> unproven.compute(member.id(), (id, _) -> profile(id).probation()));
+        this.probations = unproven;
     }
 
     /** Return whether any member was already {@code UP} when this one first saw it. */
@@ -408,7 +423,7 @@ public final class MembershipView {
         this.roster = new Roster(here.isEmpty() ? List.of(this.self) : here);
         this.maxMembers = Math.max(this.maxMembers, members().size());
         this.allNodesKnown = !this.nodes.isEmpty() && silent().isEmpty();
-        mergeSources();
+        mergeProfiles();
     }
 
 }

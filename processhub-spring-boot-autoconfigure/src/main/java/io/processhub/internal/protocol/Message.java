@@ -13,6 +13,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.SourceStatus;
 import io.processhub.internal.restart.RestartSummary;
 import io.processhub.internal.restart.WorkStatus;
@@ -35,7 +36,7 @@ public sealed interface Message
      * The protocol number. Members whose numbers differ do not share a cluster. Raise it
      * when a message or another wire record changes its form or its meaning.
      */
-    int PROTOCOL = 5;
+    int PROTOCOL = 6;
 
     /**
      * Introduces the sender as a member that runs the hub.
@@ -331,10 +332,11 @@ public sealed interface Message
      * @param childTypes the same for the other types
      * @param rejecting whether it rejects calls, because it expects no quorum soon
      * @param limits its limits of messages, as in {@link MemberProfile}
+     * @param probation why it has not proved itself, if so
      */
     record WorkerStatus(Member member, boolean serving, Map<String, List<String>> entityTypes,
             Map<String, List<String>> childTypes, boolean rejecting, List<LimitMessage.Limit> limits,
-            Map<String, SourceStatus> sources) implements Message {
+            Map<String, SourceStatus> sources, @Nullable ProbationStatus probation) implements Message {
     }
 
     /**
@@ -349,20 +351,21 @@ public sealed interface Message
      * Sent periodically by an unproven member, to borrow children and to learn how they
      * work elsewhere.
      *
-     * @param sentAt the sender's time in milliseconds, which the response repeats
      * @param wanted the children that are to move to the sender. They replace those of
      * its previous request.
      * @param watched the children whose status the response must include
+     * @param passed the types that have passed their trials on the sender
      */
-    record LoanRequest(MemberId borrower, long sentAt, Set<ChildKey> wanted, Set<ChildKey> watched) implements Message {
+    record LoanRequest(MemberId borrower, Set<ChildKey> wanted, Set<ChildKey> watched,
+            List<String> passed) implements Message {
     }
 
     /**
      * The response to a {@link LoanRequest}.
      *
-     * @param children the sender's watched children, and the best few of each type
+     * @param children for each type, the sender's watched children and its best few
      */
-    record LoanOffer(MemberId lender, long requestedAt, Map<ChildKey, WorkStatus> children) implements Message {
+    record LoanOffer(MemberId lender, Map<String, Map<ChildKey, WorkStatus>> children) implements Message {
     }
 
     /**

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -12,6 +13,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.Succession;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.LocalMember;
@@ -20,6 +22,7 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.quorum.Voting;
+import org.jspecify.annotations.Nullable;
 
 /** Maintains the {@link MembershipView} by exchanging hello and goodbye messages. */
 public final class MembershipHandshake {
@@ -45,6 +48,9 @@ public final class MembershipHandshake {
     private boolean suspectedVoterSet;
 
     private boolean unproven;
+
+    /** The reason for that, as the other members last received it. */
+    private @Nullable ProbationStatus announcedProbation;
 
     /**
      * Create an instance.
@@ -236,12 +242,20 @@ public final class MembershipHandshake {
         }
     }
 
-    /** Set whether this member is {@code UNPROVEN} instead of {@code UP}. */
+    /**
+     * Set whether this member is {@code UNPROVEN} instead of {@code UP}, and announce
+     * why.
+     */
     public void setUnproven(boolean unproven) {
         Member self = this.member.membership().self();
         this.unproven = unproven;
         if (unproven ? self.isUp() : self.isUnproven()) {
             cordon(false);
+        }
+        ProbationStatus probation = this.member.membership().probations().get(self.id());
+        if (!Objects.equals(probation, this.announcedProbation)) {
+            this.announcedProbation = probation;
+            broadcastHello();
         }
     }
 

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaCondition {
 
-    /** How long a child may take to send its first heartbeat before it counts as idle. */
-    public static final Duration STARTING_TIME = Duration.ofSeconds(30);
-
-    /** How long a child may be quiet before it counts as idle. */
-    public static final Duration IDLE_TIME = Duration.ofMinutes(2);
+    /** How long a heartbeat shows that a child which returns has done its work. */
+    private static final Duration RECENT = Duration.ofMinutes(2);
 
     /** How long a child must be active without a failure to show that it works. */
     private static final Duration WORKING_TIME = Duration.ofSeconds(10);
+
+    /** The same for a child that has yet to send a heartbeat. */
+    private static final Duration SILENT_WORKING_TIME = Duration.ofMinutes(1);
 
     /** The minimum time after which a restarted child is considered to have recovered. */
     private static final Duration RECOVERY = Duration.ofSeconds(2);
@@ -84,9 +84,6 @@ public final class ReplicaCondition {
 
     /** Whether the last failure has come before the replica had worked. */
     private boolean failedEarly;
-
-    /** Whether the last instance could not read its state or its arguments. */
-    private boolean unreadable;
 
     /** Whether the backoff has grown several times, and no instance has started since. */
     private boolean backingOff;
@@ -165,7 +162,6 @@ public final class ReplicaCondition {
         this.runningSince = now;
         this.workingSince = Objects.requireNonNullElse(this.workingSince, now);
         this.sendsHeartbeats = sendsHeartbeats;
-        this.unreadable = false;
     }
 
     /** Return whether the latest instance has begun to run. */
@@ -215,9 +211,8 @@ public final class ReplicaCondition {
     /** Record that the instance has ended by itself, and decide what happens next. */
     public RestartDecision exited(ExitReason reason, Instant now) {
         Duration run = runTime(now);
-        this.unreadable = reason instanceof ExitReason.Failed failure && failure.unreadable();
         if (isFailure(reason, now)) {
-            this.failedEarly = !hasLasted(now) || needsHeartbeat() && this.heartbeatsUntil == null;
+            this.failedEarly = !hasWorked(now);
             this.workingSince = null;
             this.heartbeatsUntil = null;
         }
@@ -273,29 +268,28 @@ public final class ReplicaCondition {
                 && !RestartHistory.isDone(this.policy, reason) && !hasRecentHeartbeat(now) && !hasRunFor(RECOVERY, now);
     }
 
-    /** Return whether the replica has run for the trial time without a failure. */
-    public boolean hasLasted(Instant now) {
-        return hasElapsed(WORKING_TIME, this.workingSince, now);
+    /** Return whether an instance has begun to run since the last failure. */
+    public boolean isRunning() {
+        return this.workingSince != null;
     }
 
-    /** Return how well an active replica works. Lenders and borrowers both use this. */
+    /** Return whether the replica has run for long enough to show that it works. */
+    public boolean hasWorked(Instant now) {
+        boolean silent = needsHeartbeat() && this.heartbeatsUntil == null;
+        return hasElapsed(silent ? SILENT_WORKING_TIME : WORKING_TIME, this.workingSince, now);
+    }
+
+    /** Return how well an active replica works. */
     public WorkStatus status(Instant now) {
-        if (this.unreadable) {
-            return WorkStatus.UNREADABLE;
+        if (this.failedEarly && !hasWorked(now)) {
+            return WorkStatus.DOWN;
         }
-        boolean lively = this.workingSince != null && (!this.sendsHeartbeats || hasRecentHeartbeat(now));
-        if (lively && hasLasted(now)) {
-            return (!this.sendsHeartbeats || Instant.MAX.equals(this.heartbeatsUntil)) ? WorkStatus.WORKING
-                    : WorkStatus.QUIET;
-        }
-        if (hasElapsed(STARTING_TIME, this.workingSince, now)) {
-            return WorkStatus.IDLE;
-        }
-        return this.failedEarly ? WorkStatus.FAILING : lively ? WorkStatus.YOUNG : WorkStatus.STARTING;
+        boolean quiet = this.sendsHeartbeats && !Instant.MAX.equals(this.heartbeatsUntil);
+        return !isRunning() ? WorkStatus.STARTING : quiet ? WorkStatus.QUIET : WorkStatus.WORKING;
     }
 
     private boolean hasRecentHeartbeat(Instant now) {
-        return this.heartbeatsUntil != null && now.minus(IDLE_TIME).isBefore(this.heartbeatsUntil);
+        return this.heartbeatsUntil != null && now.minus(RECENT).isBefore(this.heartbeatsUntil);
     }
 
     private static boolean hasElapsed(Duration time, @Nullable Instant since, Instant now) {

@@ -13,9 +13,9 @@ public final class Suspicions {
     /** Return the problem for a suspect's condition, and the member that it concerns. */
     public static Problem of(Condition condition, MemberId member) {
         String text = switch (condition) {
-            case AWAITING_TRIAL ->
-                "Waiting for a trial start: several members in a row were lost right after taking this child over, most recently %s.";
-            case ON_TRIAL -> "On trial: this child is quarantined if its member, %s, is lost now.";
+            case AWAITING_SCREENING ->
+                "Waiting for a screening: several members in a row were lost right after taking this child over, most recently %s.";
+            case IN_SCREENING -> "In screening: this child is quarantined if its member, %s, is lost now.";
             case QUARANTINED_UNTIL_JOIN -> "Quarantined until another member joins: "
                     + "this child ran on two members that were lost in quick succession, most recently %s, "
                     + "and the cluster cannot afford to lose another. After a join, it starts automatically, "
@@ -32,7 +32,8 @@ public final class Suspicions {
 
     /** Return whether a child in this condition stays down because it is a suspect. */
     public static boolean parks(Condition condition) {
-        return condition.isSuspect() && condition != Condition.AWAITING_TRIAL && condition != Condition.ON_TRIAL;
+        return condition.isSuspect() && condition != Condition.AWAITING_SCREENING
+                && condition != Condition.IN_SCREENING;
     }
 
 }

@@ -1,55 +1,36 @@
 package io.processhub.internal.restart;
 
 /**
- * What an active replica shows about the application on its member. The constants are in
- * the order in which children are preferred for a trial.
+ * What a member reports about an active replica to a member that wants to borrow it. The
+ * constants are in the order in which children are preferred for a trial.
  */
 public enum WorkStatus {
 
-    /**
-     * It has run for the trial time without a failure, and is sending heartbeats if its
-     * type sends any.
-     */
+    /** It is running, and is sending heartbeats if its type sends any. */
     WORKING,
 
-    /** It would be {@link #WORKING}, but has not run for long enough. */
-    YOUNG,
-
-    /** It would be {@link #WORKING}, but its heartbeats have paused for some seconds. */
+    /** It is running, but has sent no heartbeat for some seconds, or none yet. */
     QUIET,
 
-    /** It would be {@link #WORKING}, but has sent no heartbeat for minutes, or ever. */
-    IDLE,
-
-    /** It is about to run, or about to send its first heartbeat. */
+    /** It is about to run. */
     STARTING,
 
-    /** It is parked, or its last run has failed before it had worked. */
-    FAILING,
+    /** Another member has borrowed it, or is about to. */
+    ON_LOAN,
 
-    /** It fails because it cannot read its state or its arguments. */
-    UNREADABLE,
+    /** It is parked, or has failed before it had worked and has not worked since. */
+    DOWN,
 
-    /** It cannot leave its member, because it does not stop or rejects the move. */
-    IMMOVABLE;
+    /** It cannot leave its member, because it does not stop. */
+    STUCK;
 
-    /** Return whether the child works or may yet do so, and can move. */
+    public boolean canBeBorrowed() {
+        return this == WORKING || this == QUIET || this == STARTING;
+    }
+
+    /** Return whether the child can be borrowed now, or after its current loan. */
     public boolean counts() {
-        return !isDown() && this != IMMOVABLE;
-    }
-
-    public boolean isDown() {
-        return this == FAILING || this == UNREADABLE;
-    }
-
-    /** Return whether the child has run for the trial time without a failure. */
-    public boolean hasLasted() {
-        return this == WORKING || this == QUIET || this == IDLE;
-    }
-
-    /** Return whether the child has recently sent a heartbeat, or needs none. */
-    public boolean isLively() {
-        return this == WORKING || this == YOUNG || this == QUIET;
+        return canBeBorrowed() || this == ON_LOAN;
     }
 
 }

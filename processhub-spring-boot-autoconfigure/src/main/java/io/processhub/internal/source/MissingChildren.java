@@ -10,6 +10,7 @@ import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
+import io.processhub.internal.SourceStatus;
 import io.processhub.internal.protocol.ReservedMetadata;
 
 /**
@@ -27,12 +28,6 @@ final class MissingChildren {
 
     /** The metadata key of the time at which a kept child was first missing. */
     static final String SINCE = "processhub.missing-since";
-
-    /**
-     * A source with at most this many children may remove any share of them at once. With
-     * so few children, a large share does not suggest a wrong result.
-     */
-    private static final int SMALL_SET = 10;
 
     /**
      * How long a child must be missing before its removal is confirmed. Otherwise,
@@ -92,7 +87,7 @@ final class MissingChildren {
 
     /** Return whether so many children are missing that the result may be wrong. */
     boolean areTooMany(int missing, int total) {
-        return total > SMALL_SET && missing > this.settings.maxStoppedShare() * total;
+        return SourceStatus.areTooMany(missing, total, this.settings.maxStoppedShare());
     }
 
     /**

@@ -95,7 +95,7 @@ class BrokenReleasesClusterTest {
         WebMember broken = start(release, 2, settings);
 
         try {
-            await().until(() -> broken.get("/health/processHub").text().contains("failed in its trial"));
+            await().until(() -> broken.get("/health/processHub").text().contains("has failed its trial"));
             await().during(OBSERVATION).atMost(OBSERVATION.plus(TestApplications.LONG)).until(() -> {
                 assertThat(broken.get("/health/readiness").status()).as("readiness").isEqualTo(503);
                 assertThat(CONNECTED.size()).as("connections").isGreaterThanOrEqualTo(CHILDREN - 3);

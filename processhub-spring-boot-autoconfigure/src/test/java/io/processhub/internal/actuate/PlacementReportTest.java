@@ -17,7 +17,7 @@ class PlacementReportTest {
 
     @ParameterizedTest
     @CsvSource({ "QUARANTINED, FAILED", "QUARANTINED_UNTIL_JOIN, FAILED", "QUARANTINED_TEMPORARY, FAILED",
-            "AWAITING_TRIAL, RESTARTING", "ON_TRIAL, STARTING", "ON_TRIAL, RUNNING" })
+            "AWAITING_SCREENING, RESTARTING", "IN_SCREENING, STARTING", "IN_SCREENING, RUNNING" })
     void suspectIsExplainedByItsError(Claim.Condition condition, Claim.State state) {
         Claim.Problem problem = Suspicions.of(condition, new MemberId("lost"));
         Claim claim = new Claim(new MemberId("holder"), 1, Role.ACTIVE, state, 1, problem);

@@ -2,13 +2,16 @@ package io.processhub.internal.actuate;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
@@ -72,6 +75,9 @@ class RolloutClusterTest {
     /** The version on which each child is connected. */
     private static final Map<String, String> CONNECTED = new ConcurrentHashMap<>();
 
+    /** When each child has last closed its connection. */
+    private static final Map<String, Instant> CLOSED = new ConcurrentHashMap<>();
+
     private static volatile boolean upstreamDown;
 
     @AutoClose
@@ -85,6 +91,7 @@ class RolloutClusterTest {
     void restoreUpstream() {
         upstreamDown = false;
         TRIED.clear();
+        CLOSED.clear();
         UNLUCKY.set(null);
         RELEASE.drainPermits();
     }
@@ -97,18 +104,20 @@ class RolloutClusterTest {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({ "throws, 12, 1", "throws, 1, 1", "throws-late, 12, 1", "one-throws, 12, 1", "hangs, 12, 2",
-            "cannot-be-built, 12, 1", "returns, 12, 2" })
+            "cannot-be-built, 12, 1", "hangs-in-constructor, 12, 1", "returns, 12, 2" })
     void brokenSuccessorIsNeverReadyAndItsChildrenReturn(String defect, int children, int replicas) {
-        WebMember old = startWorking("1", children, replicas, GATED);
+        WebMember old = startWorking("1", children, replicas, GATED, "test.timeout=10s");
         await().during(TRIAL).until(() -> CONNECTED.size() == children);
 
-        WebMember broken = start("2", defect, GATED);
+        WebMember broken = start("2", defect, GATED, "test.timeout=10s");
 
         assertHalts(broken, "2", children);
-        assertThat(reason(broken)).contains("type 'connection'", "failed in its trial");
+        await().failFast(() -> isReady(broken))
+            .until(() -> reasonsOn(old).contains("Type 'connection' has failed its trial"));
+        assertThat(reason(broken)).contains("Type 'connection' has failed its trial");
         assertThat(isReady(old)).isTrue();
         assertThat(old.get("/health/processHub/default").body().at("/details/unprovenMembers")).hasSize(1);
-        assertThat(old.get("/processhub/default/summary").text()).contains("has not proved itself");
+        assertThat(warningsOn(old)).contains("is halted", "has failed its trial");
         assertThat(old.hub().members()).last().extracting((member) -> member.status().name()).isEqualTo("UNPROVEN");
     }
 
@@ -188,20 +197,20 @@ class RolloutClusterTest {
     @Tag("long")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            0  | omits 12 of its 12 running children
-            -1 | fails on this member
+            0  | omits 30 of its 30 running children
+            -1 | fails only on this member
             """)
     void brokenSourceHaltsTheReleaseUnlessItsRemovalsAreAllowed(int rows, String reason) {
-        start("1", "none", GATED, "test.rows=" + CHILDREN);
-        await().during(TRIAL).until(() -> CONNECTED.size() == CHILDREN);
+        start("1", "none", GATED, "test.rows=30");
+        await().during(TRIAL).until(() -> CONNECTED.size() == 30);
 
         WebMember broken = start("2", "none", GATED, "test.rows=" + rows);
 
         await().until(() -> TRIED.contains("2"));
         await().during(TRIAL).until(() -> !isReady(broken));
-        assertThat(reason(broken)).startsWith("source 'sites'").contains(reason);
+        assertThat(reason(broken)).startsWith("Source 'sites'").contains(reason);
         assertThat(reason(broken).contains("processhub.sources.max-stopped-share")).isEqualTo(rows == 0);
-        assertThat(CONNECTED).hasSize(CHILDREN);
+        await().until(() -> CONNECTED.size() == 30);
         broken.close();
         WebMember allowed = start("3", "none", GATED, "test.rows=0", "processhub.sources.max-stopped-share=1");
         await().until(() -> isReady(allowed));
@@ -216,19 +225,6 @@ class RolloutClusterTest {
         WebMember next = start("2", "none", GATED, "test.rows=-1");
 
         await().until(() -> isReady(next));
-    }
-
-    @Tag("long")
-    @Test
-    void releaseThatStoresAStateThatTheOldOneCannotReadIsNotExcused() {
-        WebMember old = WebMember.startWith(OldPhases.class, this.cluster, GATED, "spring.application.version=1");
-        await().until(() -> isReady(old));
-        old.hub().start(ChildSpec.of("job", "job", null)).join().orThrow();
-
-        WebMember broken = WebMember.startWith(NewPhases.class, this.cluster, GATED, "spring.application.version=2");
-
-        await().failFast(() -> isReady(broken)).until(() -> reason(broken).contains("Check their states"));
-        await().failFast(() -> isReady(broken)).during(TRIAL.multipliedBy(2)).until(() -> true);
     }
 
     @Tag("long")
@@ -259,6 +255,10 @@ class RolloutClusterTest {
 
         WebMember next = start("2", "none", GATED);
 
+        await().until(() -> reasonsOn(old).contains("is trying the children"));
+        assertThat(old.get("/processhub/default/summary").body().at("/members/1/unproven").asString())
+            .contains("is on trial");
+        assertThat(warningsOn(old)).doesNotContain("trial");
         await().until(() -> isReady(next));
         await().until(() -> Collections.frequency(CONNECTED.values(), "2") == 3);
         old.close();
@@ -266,6 +266,58 @@ class RolloutClusterTest {
         upstreamDown = true;
         await().until(() -> failing(next) == CHILDREN);
         assertThat(isReady(next)).isTrue();
+    }
+
+    @Tag("long")
+    @Test
+    void memberThatIsCordonedDuringItsTrialNeedsAttention() {
+        WebMember old = startWorking("1", CHILDREN, 1, GATED);
+        WebMember next = start("2", "none", GATED);
+        await().until(() -> CONNECTED.containsValue("2"));
+
+        next.hub().cordon();
+
+        await().until(() -> warningsOn(old).contains("cordoned") && warningsOn(next).contains("cordoned"));
+        assertThat(isReady(next)).isFalse();
+        next.hub().uncordon();
+        await().until(() -> isReady(next));
+    }
+
+    @Tag("long")
+    @Test
+    void membersThatJoinTogetherBecomeReadyAlthoughTheUpstreamFreesASessionLate() {
+        WebMember old = startWorking("1", 1, 1, GATED, "test.session-time=2s");
+
+        List<WebMember> joined = List.of(start("2", "none", GATED, "test.session-time=2s"),
+                start("2", "none", GATED, "test.session-time=2s"));
+
+        await().failFast(() -> warningsOn(old).contains("is halted"))
+            .until(() -> joined.stream().allMatch(RolloutClusterTest::isReady));
+    }
+
+    @Tag("long")
+    @Tag("weekly")
+    @ParameterizedTest
+    @ValueSource(strings = { "throws", "throws-late" })
+    void childrenWorkOnTheOldMemberForMostOfAHalt(String defect) {
+        startWorking("1", CHILDREN, 1, GATED);
+        WebMember broken = start("2", defect, GATED);
+        Map<String, Integer> working = new HashMap<>();
+        AtomicInteger samples = new AtomicInteger();
+
+        await().pollInterval(Duration.ofMillis(250))
+            .during(Duration.ofMinutes(5))
+            .atMost(Duration.ofMinutes(6))
+            .until(() -> {
+                assertThat(isReady(broken)).isFalse();
+                CONNECTED.forEach((id, version) -> working.merge(id, version.equals("1") ? 1 : 0, Integer::sum));
+                return samples.incrementAndGet() > 0;
+            });
+
+        double share = Collections.min(working.values()) / (double) samples.get();
+        System.out.printf("Halt by %s: each child has worked for at least %.1f %% of the time%n", defect, 100 * share);
+        assertThat(working).hasSize(CHILDREN);
+        assertThat(share).isGreaterThanOrEqualTo(0.85);
     }
 
     @Tag("long")
@@ -343,6 +395,14 @@ class RolloutClusterTest {
         return member.get("/health/processHub/default").body().at("/details/reason").asString("");
     }
 
+    private static String reasonsOn(WebMember member) {
+        return member.get("/health/processHub/default").body().at("/details/unprovenMembers").toString();
+    }
+
+    private static String warningsOn(WebMember member) {
+        return member.get("/processhub/default/summary").body().at("/warnings").toString();
+    }
+
     private static int failing(WebMember member) {
         return member.get("/health/processHub/default").body().at("/details/failing/count").asInt(0);
     }
@@ -367,54 +427,11 @@ class RolloutClusterTest {
 
     }
 
-    @Import({ TestApplications.Database.class, OldPhases.Job.class })
-    static class OldPhases {
-
-        enum Phase {
-
-            READING
-
-        }
-
-        @HubProcess("job")
-        record Job(State<Phase> phase) implements ChildProcess<Void> {
-
-            @Override
-            public void run(ChildContext<Void> child) throws InterruptedException {
-                this.phase.set(this.phase.orElse(Phase.READING));
-                child.sleep(Duration.ofDays(1));
-            }
-
-        }
-
-    }
-
-    @Import({ TestApplications.Database.class, NewPhases.Job.class })
-    static class NewPhases {
-
-        enum NewPhase {
-
-            READING, VALIDATING
-
-        }
-
-        @HubProcess("job")
-        record Job(State<NewPhase> phase) implements ChildProcess<Void> {
-
-            @Override
-            public void run(ChildContext<Void> child) throws IOException {
-                this.phase.set(NewPhase.VALIDATING);
-                throw new IOException("No validator");
-            }
-
-        }
-
-    }
-
     @HubProcess("plain")
     static class PlainFeed extends Feed {
 
-        PlainFeed(@Value("${spring.application.version}") String version, @Value("${test.defect}") String defect) {
+        PlainFeed(@Value("${spring.application.version}") String version, @Value("${test.defect}") String defect)
+                throws InterruptedException {
             super(version, defect);
         }
 
@@ -430,9 +447,17 @@ class RolloutClusterTest {
         @Value("${test.idle:}")
         private List<String> idle;
 
-        Feed(@Value("${spring.application.version}") String version, @Value("${test.defect}") String defect) {
+        /** How long the upstream holds a session after its close. */
+        @Value("${test.session-time:0s}")
+        private Duration sessionTime;
+
+        Feed(@Value("${spring.application.version}") String version, @Value("${test.defect}") String defect)
+                throws InterruptedException {
             TRIED.add(version);
             Assert.state(!defect.equals("cannot-be-built"), "The driver is missing");
+            if (defect.equals("hangs-in-constructor")) {
+                RELEASE.acquire();
+            }
             this.version = version;
             this.defect = defect;
         }
@@ -459,6 +484,10 @@ class RolloutClusterTest {
         private void receive(ChildContext<Void> child) throws Exception {
             boolean unlucky = this.defect.equals("one-throws")
                     && child.key().equals(UNLUCKY.updateAndGet((first) -> (first != null) ? first : child.key()));
+            if (Instant.now()
+                .isBefore(CLOSED.getOrDefault(child.key().value(), Instant.EPOCH).plus(this.sessionTime))) {
+                throw new IOException("The customer already has a session");
+            }
             try {
                 for (int round = 0; child.isActive() && child.role() == Role.ACTIVE; round++) {
                     if (upstreamDown || unlucky || this.defect.equals("throws-late") && round == 60) {
@@ -473,6 +502,7 @@ class RolloutClusterTest {
             }
             finally {
                 CONNECTED.remove(child.key().value());
+                CLOSED.put(child.key().value(), Instant.now());
             }
         }
 

@@ -44,7 +44,7 @@ class StartLimitsTest {
     void meetIssuer() {
         this.one.nodes(A, B);
         this.one.receive(new Message.Hello(B, true, false, false, true, new MemberProfile(Map.of(), MovePause.NONE,
-                Map.of("worker", Duration.ofSeconds(1)), List.of(), Map.of()), false));
+                Map.of("worker", Duration.ofSeconds(1)), List.of(), Map.of(), null), false));
     }
 
     @Test
@@ -92,11 +92,10 @@ class StartLimitsTest {
     void aLeavingIssuerIsReplaced() {
         assign(CHILD, null);
         this.one
-            .receive(
-                    new Message.Hello(
-                            B.withStatus(Member.Status.DRAINING), true, false, false, true, new MemberProfile(Map.of(),
-                                    MovePause.NONE, Map.of("worker", Duration.ofSeconds(1)), List.of(), Map.of()),
-                            false));
+            .receive(new Message.Hello(
+                    B.withStatus(Member.Status.DRAINING), true, false, false, true, new MemberProfile(Map.of(),
+                            MovePause.NONE, Map.of("worker", Duration.ofSeconds(1)), List.of(), Map.of(), null),
+                    false));
         pass(1);
         assertThat(this.one.take(Effect.StartChild.class).size()
                 + this.one.sent(A, Message.StartPermitRequest.class).size())
@@ -114,7 +113,7 @@ class StartLimitsTest {
         CoordinatorHarness.ownedBy(A, 10, A, B, C).forEach((spec) -> assign(spec, null));
         this.one.nodes(C, A, B);
         this.one.receive(new Message.Hello(C, true, false, false, true,
-                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Map.of()), false));
+                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Map.of(), null), false));
         assertThat(permit(2)).hasSize(1);
         assertThat(this.one.endStopped()).hasSize(1);
     }
@@ -146,13 +145,13 @@ class StartLimitsTest {
     }
 
     @Test
-    void nextTrialWaitsUntilTheSuspectHasStarted() {
-        Claim.Problem mark = Suspicions.of(Claim.Condition.AWAITING_TRIAL, new MemberId("lost#boot"));
+    void nextScreeningWaitsUntilTheSuspectHasStarted() {
+        Claim.Problem mark = Suspicions.of(Claim.Condition.AWAITING_SCREENING, new MemberId("lost#boot"));
         assign(CHILD, mark);
         assign(OWN.get(1), mark);
         pass(60);
         assertThat(OWN.subList(0, 2)).extracting((spec) -> this.one.claimInMap(spec).condition())
-            .containsExactly(Claim.Condition.ON_TRIAL, Claim.Condition.AWAITING_TRIAL);
+            .containsExactly(Claim.Condition.IN_SCREENING, Claim.Condition.AWAITING_SCREENING);
         assertThat(permit(2)).hasSize(1);
     }
 
@@ -166,7 +165,7 @@ class StartLimitsTest {
         permit(1);
         this.one.nodes(C, A, B);
         this.one.receive(new Message.Hello(C, true, false, false, true,
-                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Map.of()), false));
+                new MemberProfile(Map.of(), MovePause.NONE, Map.of(), List.of(), Map.of(), null), false));
         assertThat(this.one.take(Effect.StopChild.class)).as("before the move has a permit").isEmpty();
         permit(1);
         assertThat(this.one.endStopped()).hasSize(1);

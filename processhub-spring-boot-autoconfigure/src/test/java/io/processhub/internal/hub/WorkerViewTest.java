@@ -47,7 +47,7 @@ class WorkerViewTest {
                 new Member(new MemberId("self"), "own", "self"));
         view.nodesChanged("own", List.of("other"));
         view.receive(new Message.WorkerStatus(new Member(new MemberId("worker"), "other", "worker"), true, Map.of(),
-                Map.of(), false, null, Map.of()));
+                Map.of(), false, null, Map.of(), null));
         try (Scheduler scheduler = new Scheduler("test")) {
             view.job().start(scheduler);
             awaitPolls(view);

@@ -42,7 +42,8 @@ class EffectiveSettingsTest {
         MembershipView directory = this.member.membership();
         directory.nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(eldest.node(), A.node())), Instant.EPOCH);
         directory.introduce(eldest, Instant.EPOCH);
-        directory.profile(eldest.id(), new MemberProfile(settings, MovePause.NONE, Map.of(), List.of(), Map.of()));
+        directory.profile(eldest.id(),
+                new MemberProfile(settings, MovePause.NONE, Map.of(), List.of(), Map.of(), null));
         this.effectiveSettings.membersChanged();
         return this.member.outbox()
             .take((rows) -> List.of())
@@ -91,7 +92,7 @@ class EffectiveSettingsTest {
         this.effectiveSettings.pauseMoves(true);
         assertThat(logged()).singleElement().asString().contains("Moves are paused");
         assertThat(this.effectiveSettings.mergePause(
-                new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), Map.of(), List.of(), Map.of())))
+                new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), Map.of(), List.of(), Map.of(), null)))
             .isTrue();
         assertThat(this.effectiveSettings.areMovesPaused()).isTrue();
         assertThat(logged()).isEmpty();
@@ -101,10 +102,12 @@ class EffectiveSettingsTest {
     @Test
     void endedPauseIsNotLogged() {
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), Map.of(), List.of(), Map.of()))).isTrue();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(5, false), Map.of(), List.of(), Map.of(), null)))
+            .isTrue();
         assertThat(logged()).isEmpty();
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), Map.of(), List.of(), Map.of()))).isFalse();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(4, true), Map.of(), List.of(), Map.of(), null)))
+            .isFalse();
         assertThat(this.effectiveSettings.areMovesPaused()).isFalse();
     }
 

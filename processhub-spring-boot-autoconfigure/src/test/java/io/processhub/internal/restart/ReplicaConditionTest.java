@@ -32,42 +32,44 @@ class ReplicaConditionTest {
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """
             # type     | events                              | condition  | status
-            plain      | 9                                   | HEALTHY    | YOUNG
             plain      | 10                                  | HEALTHY    | WORKING
-            plain      | fail 1                              | RECOVERING | FAILING
-            plain      | fail 2                              | HEALTHY    | FAILING
+            plain      | fail 1                              | RECOVERING | DOWN
+            plain      | fail 2                              | HEALTHY    | DOWN
+            plain      | fail 9                              | HEALTHY    | DOWN
             plain      | fail 10                             | HEALTHY    | WORKING
-            plain      | 10 fail                             | RECOVERING | YOUNG
-            plain      | return 1                            | RECOVERING | FAILING
-            plain      | fail fail                           | RECOVERING | FAILING
-            plain      | fail fail fail                      | FAILING    | FAILING
-            plain      | return return return                | FAILING    | FAILING
+            plain      | 10 fail                             | RECOVERING | WORKING
+            plain      | return 1                            | RECOVERING | DOWN
+            plain      | fail fail                           | RECOVERING | DOWN
+            plain      | fail fail fail                      | FAILING    | DOWN
+            plain      | return return return                | FAILING    | DOWN
             plain      | 5 return 5 return 5 return 5 return | RECOVERING | WORKING
             plain      | 60 fail 60 fail 60 fail 119         | FAILING    | WORKING
             plain      | 60 fail 60 fail 60 fail 120         | HEALTHY    | WORKING
             plain      | 130 fail 130 fail 130 fail 259      | RELAPSING  | WORKING
             plain      | 130 fail 130 fail 130 fail 260      | HEALTHY    | WORKING
-            plain      | 130 fail 130 fail 130 fail fail     | FAILING    | FAILING
-            plain      | 130 fail 600 fail 130 fail          | RECOVERING | YOUNG
-            heartbeats | 29                                  | HEALTHY    | STARTING
-            heartbeats | 60                                  | HEALTHY    | IDLE
-            heartbeats | beat                                | HEALTHY    | YOUNG
+            plain      | 130 fail 130 fail 130 fail fail     | FAILING    | DOWN
+            plain      | 130 fail 600 fail 130 fail          | RECOVERING | WORKING
+            heartbeats | 29                                  | HEALTHY    | QUIET
+            heartbeats | 60                                  | HEALTHY    | QUIET
+            heartbeats | beat                                | HEALTHY    | WORKING
             heartbeats | beat 10                             | HEALTHY    | WORKING
             heartbeats | beat quiet 119                      | HEALTHY    | QUIET
-            heartbeats | beat quiet 120                      | HEALTHY    | IDLE
+            heartbeats | beat quiet 120                      | HEALTHY    | QUIET
             heartbeats | beat quiet 120 beat                 | HEALTHY    | WORKING
-            heartbeats | beat 20 return 120                  | RECOVERING | IDLE
-            heartbeats | fail 60                             | RECOVERING | IDLE
-            heartbeats | fail beat 2                         | HEALTHY    | FAILING
-            heartbeats | beat 1 fail 1                       | RECOVERING | FAILING
-            heartbeats | 300 fail 300 fail 300 fail          | FAILING    | FAILING
-            heartbeats | beat fail beat fail beat fail       | FAILING    | FAILING
-            heartbeats | beat 1 fail beat 1 fail beat 1 fail | RELAPSING  | FAILING
+            heartbeats | beat 20 return 120                  | RECOVERING | QUIET
+            heartbeats | fail 59                             | RECOVERING | DOWN
+            heartbeats | fail 60                             | RECOVERING | QUIET
+            heartbeats | fail beat 2                         | HEALTHY    | DOWN
+            heartbeats | beat 1 fail 1                       | RECOVERING | DOWN
+            heartbeats | 30 fail 30 fail 30 fail             | FAILING    | DOWN
+            heartbeats | 300 fail 300 fail 300 fail          | FAILING    | QUIET
+            heartbeats | beat fail beat fail beat fail       | FAILING    | DOWN
+            heartbeats | beat 1 fail beat 1 fail beat 1 fail | RELAPSING  | DOWN
             standby    | 60                                  | HEALTHY    | WORKING
-            standby    | 60 promote 9                        | HEALTHY    | YOUNG
+            standby    | 60 promote 9                        | HEALTHY    | WORKING
             standby    | 60 promote 10                       | HEALTHY    | WORKING
-            standby    | fail fail fail                      | FAILING    | FAILING
-            standby    | fail fail promote fail              | RECOVERING | FAILING
+            standby    | fail fail fail                      | FAILING    | DOWN
+            standby    | fail fail promote fail              | RECOVERING | DOWN
             """)
     void conditionFollowsFromStartsHeartbeatsAndExits(String type, String events, Condition expected,
             WorkStatus status) {
@@ -100,9 +102,9 @@ class ReplicaConditionTest {
     @Test
     void runningDoesNotClearASuspicion() {
         ReplicaCondition replica = start(
-                ACTIVE.with(Claim.State.RUNNING, 1, Suspicions.of(Condition.ON_TRIAL, ACTIVE.member())), false);
+                ACTIVE.with(Claim.State.RUNNING, 1, Suspicions.of(Condition.IN_SCREENING, ACTIVE.member())), false);
         assertThat(replica.tryRecover(this.now.plusSeconds(600))).isFalse();
-        assertThat(conditionOf(replica)).isEqualTo(Condition.ON_TRIAL);
+        assertThat(conditionOf(replica)).isEqualTo(Condition.IN_SCREENING);
     }
 
     private ReplicaCondition start(Claim claim, boolean heartbeats) {

@@ -80,13 +80,13 @@ enum Mutant {
     SILENCE_IGNORED(RunKind.PRESET, "HeartbeatTimer", Change.NO, "advance"),
 
     /** A successor is ready although no child has worked on it. */
-    READY_WITHOUT_TRIAL(RunKind.PRESET, "TypeTrials", Change.NO, "objection"),
+    READY_WITHOUT_TRIAL(RunKind.PRESET, "LocalChild", Change.YES, "hasWorked"),
 
     /** A member receives its share of the children before it has proved itself. */
     UNPROVEN_MEMBER_IS_UP(RunKind.PRESET, "Probation", Change.NO, "isUnproven"),
 
-    /** A borrowed child that fails restarts on the unproven member. */
-    FAILED_LOAN_STAYS(RunKind.PRESET, "Probation", Change.NO, "exiting"),
+    /** A borrowed child that keeps failing stays on the unproven member. */
+    FAILED_LOAN_STAYS(RunKind.PRESET, "Loan", Change.NO, "end"),
 
     /** The arbiter replaces its record without checking the expected record number. */
     ARBITER_SKIPS_COMPARE(RunKind.WITH_ARBITER, "SimArbiter", Change.YES, "isCurrent"),

@@ -59,7 +59,7 @@ class QuarantineSimulationTest {
     }
 
     @Test
-    void aCulpritThatResemblesTheHealthyChildrenIsFoundByTrialStarts() {
+    void aCulpritThatResemblesTheHealthyChildrenIsFoundByScreenings() {
         Seeds.run(2, (seed) -> {
             List<ChildSpec> all = new ArrayList<>(HEALTHY);
             all.add(Simulation.spec(CULPRIT.key()));

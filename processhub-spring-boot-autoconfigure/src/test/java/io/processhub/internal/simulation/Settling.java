@@ -34,7 +34,7 @@ final class Settling {
      */
     private static final Duration CALM = Duration.ofSeconds(10);
 
-    private static final int MAX_TRIAL_MINUTES = 5;
+    private static final int MAX_SCREENING_MINUTES = 5;
 
     private static final int PROOF_TIMEOUT_SECONDS = 360;
 
@@ -171,7 +171,7 @@ final class Settling {
         audit();
     }
 
-    /** A member whose trials have met faults waits up to five minutes for the next. */
+    /** A member whose trials have met faults waits for minutes before the next. */
     private void awaitProofs() {
         if (this.setup.hasProbation()) {
             this.setup.makeBeansReliable();
@@ -263,8 +263,8 @@ final class Settling {
         if (releaseQuarantined()) {
             this.simulation.run(QUIET);
         }
-        // Suspected children have their trials one after another.
-        for (int i = 0; i < MAX_TRIAL_MINUTES && hasSuspects(); i++) {
+        // Suspected children are screened one after another.
+        for (int i = 0; i < MAX_SCREENING_MINUTES && hasSuspects(); i++) {
             this.simulation.run(QUIET);
         }
         if (this.setup.isArbitrated()) {

@@ -142,6 +142,9 @@ final class SimChildren {
     }
 
     void prepare(Effect.PrepareChild prepare) {
+        if (hangsInConstructor(prepare.spec().key())) {
+            return;
+        }
         String failure = this.simulation.setup().doesPreparationFail() ? "its constructor failed" : null;
         this.scheduler.after(this.scheduler.millis(0, 50),
                 () -> this.node.signal(new CoordinatorInput.ChildPrepared(prepare.spec().key(), failure)));
@@ -163,11 +166,15 @@ final class SimChildren {
         else if (EntityKeys.isEntity(child.key())) {
             child.activate(new SimEntity(this.simulation, this.node, child));
         }
-        else {
+        else if (!hangsInConstructor(child.key())) {
             child.sendHeartbeats(this.simulation.setup().newHeartbeatTimer());
             this.scheduler.after(this.scheduler.millis(0, 50).plus(this.simulation.upstream().buildTime()),
                     () -> up(child));
         }
+    }
+
+    private boolean hangsInConstructor(ChildKey key) {
+        return this.simulation.upstream().behavior(this.node, key) == SimUpstream.Behavior.HANGS_IN_CONSTRUCTOR;
     }
 
     private void up(SimChild child) {
@@ -240,7 +247,8 @@ final class SimChildren {
                 || !this.node.hasLease(child.key())) {
             return;
         }
-        if (this.simulation.upstream().serves(this.node, child) && timer.beat(this.scheduler.now().toEpochMilli())) {
+        if (this.simulation.upstream().serves(this.node, child) && this.simulation.upstream().takeHeartbeat(child)
+                && timer.beat(this.scheduler.now().toEpochMilli())) {
             this.node.signal(heartbeats(child, false));
         }
         if (timer.advance(step.toNanos(), () -> this.node.signal(heartbeats(child, true)))
@@ -388,6 +396,7 @@ final class SimChildren {
             return;
         }
         this.children.remove(child.key());
+        this.simulation.upstream().disconnect(child);
         this.simulation.trace(child.key(), this.node.name(), "ended " + child);
         report(child, reason);
     }

@@ -20,6 +20,7 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -237,7 +238,13 @@ final class SimNode {
     }
 
     @Nullable String objection() {
-        return this.coordinator.probationObjection();
+        ProbationStatus status = this.coordinator.probation();
+        return (status != null) ? status.describe() : null;
+    }
+
+    /** Return why this member believes that another one is not proven. */
+    @Nullable ProbationStatus probationOf(SimNode other) {
+        return this.coordinator.probations().get(other.id());
     }
 
     boolean isRedistributing() {

@@ -48,7 +48,7 @@ final class SimSettings {
 
     private IntFunction<DistributionStrategy> distribution = ConsistentHashing::new;
 
-    private boolean heartbeats;
+    private @Nullable Duration heartbeatTimeout;
 
     private boolean probation;
 
@@ -121,11 +121,15 @@ final class SimSettings {
 
     /** Give ordinary children a heartbeat timeout of 3 s. */
     void useHeartbeats() {
-        this.heartbeats = true;
+        useHeartbeats(Duration.ofSeconds(3));
+    }
+
+    void useHeartbeats(Duration timeout) {
+        this.heartbeatTimeout = timeout;
     }
 
     @Nullable HeartbeatTimer newHeartbeatTimer() {
-        return this.heartbeats ? new HeartbeatTimer(Duration.ofSeconds(3)) : null;
+        return (this.heartbeatTimeout != null) ? new HeartbeatTimer(this.heartbeatTimeout) : null;
     }
 
     /** Put the hub of new members in their readiness group. */

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import io.processhub.ChildKey;
 import io.processhub.Role;
 import io.processhub.restart.ExitReason;
+import org.jspecify.annotations.Nullable;
 
 /** The service to which every active replica connects, and which can refuse members. */
 final class SimUpstream {
@@ -30,11 +31,38 @@ final class SimUpstream {
 
     private BiFunction<SimNode, ChildKey, Behavior> behaviors = (_, _) -> Behavior.WORKS;
 
+    private Refusal refusal = Refusal.AFTER_A_MOVE;
+
+    private Duration refusalTime = Duration.ZERO;
+
+    private Duration pollInterval = Duration.ZERO;
+
+    private final Map<ChildKey, Session> sessions = new HashMap<>();
+
     SimUpstream(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
     record Connection(ChildKey key, Instant at) {
+    }
+
+    /** When a healthy upstream refuses a child for some time. */
+    enum Refusal {
+
+        AFTER_A_MOVE, AFTER_A_CLOSE
+
+    }
+
+    private static final class Session {
+
+        private @Nullable SimNode node;
+
+        private @Nullable SimChild connected;
+
+        private Instant refusedUntil = Instant.EPOCH;
+
+        private Instant nextPoll = Instant.EPOCH;
+
     }
 
     /** What a child does on a member, apart from the upstream's own faults. */
@@ -51,7 +79,7 @@ final class SimUpstream {
         /** It ends 12 s after a request to stop, which exceeds its grace period. */
         STOPS_SLOWLY,
 
-        IGNORES_STOP, HANGS_AND_IGNORES_STOP, CANNOT_EXPORT, DEFERS_MOVES
+        HANGS_IN_CONSTRUCTOR, IGNORES_STOP, HANGS_AND_IGNORES_STOP, CANNOT_EXPORT, DEFERS_MOVES
 
     }
 
@@ -99,6 +127,48 @@ final class SimUpstream {
         return this.buildTime;
     }
 
+    void setRefusal(Refusal when, Duration time) {
+        this.refusal = when;
+        this.refusalTime = time;
+    }
+
+    /** Let children send a heartbeat only at the end of each such interval. */
+    void setPollInterval(Duration interval) {
+        this.pollInterval = interval;
+    }
+
+    boolean takeHeartbeat(SimChild child) {
+        Session session = session(child);
+        boolean due = !this.scheduler.now().isBefore(session.nextPoll);
+        if (due) {
+            session.nextPoll = this.scheduler.now().plus(this.pollInterval);
+        }
+        return due;
+    }
+
+    private Session session(SimChild child) {
+        return this.sessions.computeIfAbsent(child.key(), (_) -> new Session());
+    }
+
+    /** Return whether the child gets its session. */
+    private boolean admit(SimNode node, SimChild child) {
+        Session session = session(child);
+        if (this.refusal == Refusal.AFTER_A_MOVE && session.node != null && !session.node.equals(node)) {
+            session.refusedUntil = this.scheduler.now().plus(this.refusalTime);
+        }
+        session.node = node;
+        session.nextPoll = this.scheduler.now().plus(this.pollInterval);
+        boolean admitted = this.refusalTime.isZero() || !this.scheduler.now().isBefore(session.refusedUntil);
+        session.connected = admitted ? child : null;
+        return admitted;
+    }
+
+    void disconnect(SimChild child) {
+        if (this.refusal == Refusal.AFTER_A_CLOSE && child.equals(session(child).connected)) {
+            session(child).refusedUntil = this.scheduler.now().plus(this.refusalTime);
+        }
+    }
+
     void acceptAll() {
         this.refused = (_) -> false;
     }
@@ -107,7 +177,7 @@ final class SimUpstream {
     void connect(SimNode node, SimChild child) {
         this.connections.add(new Connection(child.key(), this.scheduler.now()));
         this.connectedAt.put(child.key(), this.scheduler.now());
-        Behavior behavior = behavior(node, child.key());
+        Behavior behavior = admit(node, child) ? behavior(node, child.key()) : Behavior.THROWS;
         if (this.ignored.test(node) || behavior == Behavior.HANGS || behavior == Behavior.HANGS_AND_IGNORES_STOP) {
             child.hang();
         }
