@@ -131,6 +131,19 @@ class JpaApplicationTest {
         }
     }
 
+    @Test
+    void replyMayHaveALazyCollection() {
+        Basket basket = new Basket("lazy");
+        basket.items.add("apple");
+        context.getBean(TransactionTemplate.class)
+            .executeWithoutResult((_) -> context.getBean(EntityManager.class).persist(basket));
+
+        Basket reply = context.getBean(ProcessHubTemplate.class).entity(Baskets.class, "1").checkOut("lazy");
+
+        assertThat(reply.items).containsExactly("apple");
+        assertThat(reply.version).as("the version after the commit").isEqualTo(basket.version + 1);
+    }
+
     @Entity(name = "Basket")
     public static class Basket {
 

@@ -92,6 +92,11 @@ final class RemoteReplies implements CallReplies {
     }
 
     @Override
+    public boolean isRemote() {
+        return true;
+    }
+
+    @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof RemoteReplies replies && replies.caller.equals(this.caller);
     }

@@ -23,15 +23,17 @@ import org.jspecify.annotations.Nullable;
  * they can be garbage collected.
  *
  * @param fingerprint what is stored with the result, or null without an idempotency key
+ * @param local whether an immutable reply can be passed to the caller by reference
  * @param expectsDeclared whether the caller receives business exceptions as they are
  */
 record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.@Nullable Target target, ValueJson json,
-        ReplyGate.@Nullable Fingerprint fingerprint, boolean expectsDeclared, @Nullable MessageAttempt message) {
+        ReplyGate.@Nullable Fingerprint fingerprint, boolean local, boolean expectsDeclared,
+        @Nullable MessageAttempt message) {
 
     /** Begins the description of a failure that has left a commit. */
     private static final String AFTER_COMMIT = "the call failed after a commit: ";
 
-    CallResult resultOf(@Nullable Object value) {
+    private CallResult resultOf(@Nullable Object value) {
         if (this.target == null || this.message != null) {
             return new CallResult.Shared(null);
         }
@@ -40,11 +42,26 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
                 && UntypedNumbers.losesClass(value, this.target.reply()))
                         ? CallResult.Failed.of(Reason.NOT_SERIALIZABLE, "the reply " + UntypedNumbers.PROBLEM)
                         : CallResult.of(value, this.target.reply(), this.json);
-        return (result instanceof CallResult.Failed(CallMessage.Failure failure) && this.unit.hasState())
-                ? CallResult.Failed.of(failure.reason(), AFTER_COMMIT + failure.text()) : result;
+        if (result instanceof CallResult.Shared && (!this.local || this.fingerprint != null)) {
+            result = CallResult.written(value, Object.class, this.json);
+        }
+        if (result instanceof CallResult.Failed(CallMessage.Failure failure)) {
+            throw new UnserializableReplyException(failure.text());
+        }
+        return result;
     }
 
-    byte @Nullable [] encode(CallResult result) {
+    /**
+     * Serialize a reply within the method's transaction, which a failure rolls back. This
+     * also loads JPA's lazy values. The caller receives a later copy, because the commit
+     * can assign IDs and versions.
+     * @return what an idempotency key stores
+     */
+    byte @Nullable [] prepareReply(@Nullable Object value) {
+        return encode(resultOf(value));
+    }
+
+    private byte @Nullable [] encode(CallResult result) {
         boolean stopped = result instanceof CallResult.Failed failed
                 && failed.failure().reason() == Reason.CHILD_STOPPED;
         return (this.fingerprint != null && !stopped)
@@ -60,13 +77,24 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
     }
 
     CallResult returned(@Nullable Object value) {
-        CallResult result = resultOf(value);
-        return this.gate.release(result, () -> this.unit.finish(encode(result)));
+        try {
+            CallResult result = resultOf(value);
+            return this.gate.release(result, () -> this.unit.finish(encode(result)));
+        }
+        catch (UnserializableReplyException ex) {
+            return threw(ex, "");
+        }
     }
 
     /** End the call with an exception, and append a note to its description. */
     CallResult threw(Throwable thrown, String note) {
         Committed committed = this.unit.transaction().committed();
+        if (thrown instanceof UnserializableReplyException) {
+            // The caller of tell may not look at the result.
+            logFailure(thrown);
+            return failed(CallResult.Failed.of(Reason.NOT_SERIALIZABLE,
+                    ((committed != Committed.NOTHING) ? AFTER_COMMIT : "") + thrown.getMessage()));
+        }
         boolean invalidArguments = this.target != null && Violations.areOfParameters(thrown, this.target.method());
         // A business exception would make the caller believe that the method has not
         // changed the child.
@@ -124,6 +152,14 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
                         : MessageAttempt.Verdict.ABANDONED, cause);
             }
         });
+    }
+
+    private static final class UnserializableReplyException extends RuntimeException {
+
+        UnserializableReplyException(String message) {
+            super(message, null, false, false);
+        }
+
     }
 
 }

@@ -32,4 +32,9 @@ public interface CallReplies {
     /** Report that a call was executed or has failed permanently. */
     void completed(ChildKey key, long number, CallResult outcome);
 
+    /** Return whether the caller is on another member. */
+    default boolean isRemote() {
+        return false;
+    }
+
 }

@@ -141,6 +141,7 @@ public final class ReplyGate {
         UnitOfWork unit = (target == null) ? UnitOfWork.begin(current, call.method())
                 : current.begin(call.method().isEmpty() ? "receive" : call.method(), methods.isConcurrent(), trigger);
         CallOutcome outcome = new CallOutcome(unit, this, call.method(), target, call.args().json(), arguments,
+                call instanceof IncomingCall incoming && !incoming.replies().isRemote(),
                 call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY), message);
         if (this.pipelined) {
             unit.pipeline(nextCall);
@@ -148,9 +149,7 @@ public final class ReplyGate {
         if (message != null) {
             unit.deliversFrom(message.outbox());
         }
-        if (key != null) {
-            unit.attempts().encodeRepliesWith((value) -> outcome.encode(outcome.resultOf(value)));
-        }
+        unit.attempts().encodeRepliesWith(outcome::prepareReply);
         return outcome;
     }
 

@@ -94,7 +94,7 @@ final class TaskExecution extends MailboxExecution {
         CompletionStage<?> stage = unit.continuation();
         if (stage != null && unit.hasState()) {
             this.callee.awaitReply(this.task, this.piece, stage, new CallOutcome(unit, this.callee.owner().gate(),
-                    this.task.method(), null, ValueJson.PLAIN, null, false, null));
+                    this.task.method(), null, ValueJson.PLAIN, null, true, false, null));
             return;
         }
         if (stage != null) {

@@ -81,7 +81,7 @@ public final class Attempts {
         return (unit != null && unit.isCall() && !unit.attempts().running) ? unit : null;
     }
 
-    /** Store the method's result in the method's own transaction. */
+    /** Serialize the method's result within the method's own transaction. */
     public void encodeRepliesWith(Function<@Nullable Object, byte @Nullable []> encoder) {
         this.replies = encoder;
     }

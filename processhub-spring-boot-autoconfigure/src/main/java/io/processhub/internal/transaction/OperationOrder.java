@@ -3,13 +3,11 @@ package io.processhub.internal.transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -146,7 +144,7 @@ public record OperationOrder(String hubId) {
         /** The transactions that have to commit first. */
         private final List<TransactionScope> transactions;
 
-        private final Set<CompletableFuture<?>> earlier = new HashSet<>();
+        private final List<CompletableFuture<?>> earlier = new ArrayList<>(0);
 
         private BiPredicate<ChildKey, @Nullable StoredMessage> erases = (_, _) -> false;
 
@@ -206,7 +204,8 @@ public record OperationOrder(String hubId) {
         }
 
         /**
-         * @param timeout how long the result waits for an open transaction */
+         * @param timeout how long the result waits for an open transaction
+         */
         <T> CompletableFuture<T> submit(List<Line> lines, @Nullable Duration timeout,
                 Supplier<CompletableFuture<T>> work) {
             if (this.transactions.isEmpty() && this.earlier.isEmpty()) {

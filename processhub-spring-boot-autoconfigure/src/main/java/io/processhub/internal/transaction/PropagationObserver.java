@@ -25,10 +25,11 @@ record PropagationObserver(TransactionAttributeSource source) implements Transac
         if (bean instanceof Advised proxy) {
             Arrays.stream(proxy.getAdvisors()).<Advice>map(Advisor::getAdvice).forEach(PropagationObserver::observe);
         }
-        else if (bean instanceof TransactionAspectSupport advice
-                && advice.getTransactionAttributeSource() instanceof TransactionAttributeSource source
-                && !(source instanceof PropagationObserver)) {
-            advice.setTransactionAttributeSource(new PropagationObserver(source));
+        else if (bean instanceof TransactionAspectSupport advice) {
+            TransactionAttributeSource source = advice.getTransactionAttributeSource();
+            if (source != null && !(source instanceof PropagationObserver)) {
+                advice.setTransactionAttributeSource(new PropagationObserver(source));
+            }
         }
     }
 

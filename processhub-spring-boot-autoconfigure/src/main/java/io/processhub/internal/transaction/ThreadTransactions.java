@@ -24,10 +24,11 @@ public final class ThreadTransactions {
     }
 
     static void beforeBegin(TransactionExecution transaction) {
+        Frame frame = innermost();
         if (transaction.isNewTransaction()) {
-            TransactionBindings.change((bound) -> bound.frame = new Frame(transaction, innermost()));
+            TransactionBindings.change((bound) -> bound.frame = new Frame(transaction, frame));
         }
-        else if (innermost() instanceof Frame frame) {
+        else if (frame != null) {
             frame.scope.savepoint(transaction);
         }
     }
@@ -47,7 +48,8 @@ public final class ThreadTransactions {
     }
 
     static void committing(TransactionExecution transaction) {
-        if (innermost() instanceof Frame frame && frame.transaction == transaction) {
+        Frame frame = innermost();
+        if (frame != null && frame.transaction == transaction) {
             frame.scope.committing();
         }
     }

@@ -370,7 +370,8 @@ final class TransactionConnection implements TransactionSynchronization {
                 connection.committing = true;
             }
         }
-        if (unreached && TransactionOwner.currentFence() instanceof TransactionFence fence) {
+        TransactionFence fence = unreached ? TransactionOwner.currentFence() : null;
+        if (fence != null) {
             try (StoreWait _ = StoreWait.begin()) {
                 fence.requireLease();
             }

@@ -281,7 +281,9 @@ public final class TransactionParticipant implements TransactionSynchronization 
             else {
                 this.unit.transaction().scopeRolledBack();
                 this.unit.rolledBack();
-                this.unit.failedOnOtherDatabase |= this.connection != null && this.connection.isOnOtherDatabase();
+                if (this.connection != null && this.connection.isOnOtherDatabase()) {
+                    this.unit.failedOnOtherDatabase();
+                }
             }
             if (this.written != null) {
                 this.written.accept(committed);

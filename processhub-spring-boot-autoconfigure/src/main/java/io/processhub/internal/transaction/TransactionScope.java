@@ -22,7 +22,7 @@ public final class TransactionScope implements TransactionSynchronization {
     private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>(0);
 
     /** How many futures were waiting at each savepoint. */
-    private final Map<Object, Integer> savepoints = new IdentityHashMap<>(0);
+    private final IdentityHashMap<Object, Integer> savepoints = new IdentityHashMap<>(0);
 
     private final Map<Object, Object> attributes = new HashMap<>();
 

@@ -80,7 +80,7 @@ public class UnitOfWork {
 
     private boolean undone;
 
-    boolean failedOnOtherDatabase;
+    private boolean failedOnOtherDatabase;
 
     /** The state's revision when the method returned an incomplete result. */
     private long suspendedAt;
@@ -351,6 +351,10 @@ public class UnitOfWork {
      */
     public final boolean isWriteFailure(Throwable thrown) {
         return this.writeFailure.test(thrown) && this.transaction.progress() == CallTransaction.Progress.NONE;
+    }
+
+    void failedOnOtherDatabase() {
+        this.failedOnOtherDatabase = true;
     }
 
     /**

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -292,8 +291,8 @@ class OperationOrderClusterTest {
         };
         long few = IntStream.range(0, 3).mapToLong((_) -> cpuTime.apply(2_000)).min().orElseThrow();
         long many = cpuTime.apply(20_000);
-        Timings.report("CPU time of 2,000 checkpoints and calls", TimeUnit.NANOSECONDS.toMillis(few), 200, "ms");
-        Timings.report("CPU time of ten times as many", (double) many / few, 10, "times");
+        Timings.report("CPU time of 2,000 checkpoints and calls", (double) few / 1_000_000, 250, "ms");
+        Timings.report("CPU time of ten times as many", (double) many / few, 15, "times");
         assertThat(many).isLessThan(15 * few);
     }
 

@@ -14,6 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.CallOptions;
+import io.processhub.ChildCallException;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.ChildStateException;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -216,6 +219,25 @@ class WholeCommitClusterTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({ "true, true", "true, false", "false, true", "false, false" })
+    void callWhoseReplyCannotBeSerializedCommitsNothing(boolean transactional, boolean keyed) {
+        String id = "reply-" + transactional + keyed;
+        cluster.hub().entity(ReplyApi.class, id).count();
+        TestMember holder = cluster.kit().awaitRunning("@entity/reply/" + id);
+        // An immutable reply is serialized only for another member.
+        ReplyApi api = cluster.kit()
+            .members()
+            .get(1 - cluster.kit().members().indexOf(holder))
+            .hub()
+            .entity(ReplyApi.class, id, keyed ? CallOptions.idempotent("key") : CallOptions.defaults());
+        assertThatExceptionOfType(ChildCallException.class).isThrownBy(transactional ? api::withSql : api::plain)
+            .matches((ex) -> ex.reason() == ChildCallException.Reason.NOT_SERIALIZABLE)
+            .withMessageNotContaining("after a commit");
+        assertThat(cluster.hub().entity(ReplyApi.class, id).count()).isZero();
+        assertThat(cluster.jdbc().queryForList("select * from ledger where child = ?", id)).isEmpty();
+    }
+
     @Test
     void transactionCannotCommitWithoutAnEarlierChangeOfTheState() {
         Handle account = cluster.create("durable");
@@ -287,6 +309,19 @@ class WholeCommitClusterTest {
         cluster.advanceUntil(() -> !account.inbox().contains("PENDING"));
         account.assertBooked(1L);
         sender.assertState();
+    }
+
+    @Test
+    void fullDiskOfAnotherDatabaseUsesUpTheAttempts() {
+        Handle child = cluster.start("stateless", null);
+        try (TestDatabase other = TestDatabase.postgres()) {
+            TransactionTemplate elsewhere = observed(child, new JdbcTransactionManager(other.database()));
+            cluster.hub()
+                .send(child.message((_) -> elsewhere
+                    .executeWithoutResult((_) -> other.jdbc().execute("do $$ begin raise disk_full; end $$"))));
+            cluster.advanceUntil(() -> !child.inbox().contains("PENDING"));
+            assertThat(child.inbox()).containsExactly("DEAD");
+        }
     }
 
     @Test
