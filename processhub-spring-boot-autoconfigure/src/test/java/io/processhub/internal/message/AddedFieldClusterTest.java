@@ -37,6 +37,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("messages")
 @Tag("upgrades")
 @Tag("extended")
+@SuppressWarnings("SameNameButDifferent") // Both releases have the same types.
 class AddedFieldClusterTest {
 
     private static final int NO_TIP = -1;
