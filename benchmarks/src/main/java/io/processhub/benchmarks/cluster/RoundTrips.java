@@ -43,7 +43,8 @@ record RoundTrips(BenchCluster cluster, Samples samples) {
             cluster.add(List.of(caller, cluster.launch(url), cluster.launch(url)));
             new RoundTrips(cluster, new Samples(report, subject.name(), 0)).countOperations(OPERATIONS.stream()
                 // An idempotency key needs a State.
-                .filter((operation) -> subject.name().equals("state") || !operation.getKey().equals("keyed")).toList());
+                .filter((operation) -> subject.name().equals("state") || !operation.getKey().equals("keyed"))
+                .toList());
         }
     }
 
