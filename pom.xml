@@ -273,25 +273,11 @@
                   <version>[3.10,)</version>
                   <message>ProcessHub needs Maven 3.10 or later. Run ./mvnw, which downloads it.</message>
                 </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>ProcessHub needs JDK 25 or later. Point JAVA_HOME at it.</message>
+                </requireJavaVersion>
               </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Maven can run on JDK 17 or later. This plugin selects a JDK that can compile and test the project. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,)</version>
-              <!-- Also selects the running JDK. Without JAVA_HOME, the compiler would otherwise be the one on the PATH. -->
-              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>

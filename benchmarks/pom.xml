@@ -15,8 +15,8 @@
   <properties>
     <jmh.version>1.37</jmh.version>
     <!-- The systems that ProcessHub is compared with. -->
-    <pekko.version>1.7.0</pekko.version>
-    <pekko-jdbc.version>1.1.1</pekko-jdbc.version>
+    <pekko.version>2.1.0</pekko.version>
+    <pekko-jdbc.version>2.0.0</pekko-jdbc.version>
     <ignite.version>2.19.0</ignite.version>
     <db-scheduler.version>16.12.0</db-scheduler.version>
     <!-- The benchmark and its options; see ./run. -->
@@ -105,7 +105,7 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
-      <!-- Runs the benchmarks for ./run, on the toolchain JDK, which may differ from the JDK that runs Maven. -->
+      <!-- Runs the benchmarks for ./run. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -117,7 +117,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <commandlineArgs>${processhub.jvm-flags} -Xmx8g -Xmn1500m -XX:+UseSerialGC -cp %classpath io.processhub.benchmarks.Benchmarks ${benchmarks.arguments}</commandlineArgs>
             </configuration>
           </execution>

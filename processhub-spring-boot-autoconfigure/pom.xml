@@ -101,7 +101,7 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-jdbc</artifactId>
-      <scope>test</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
@@ -284,6 +284,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-webmvc-test</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Runs several Hazelcast members in one JVM on a mock network that can be partitioned. Its classes depend on JUnit 4. -->
     <dependency>
       <groupId>com.hazelcast</groupId>
@@ -315,6 +320,38 @@
               <sources>
                 <source>src/testFixtures/java</source>
               </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Spring Batch for the one test that needs it. On the class path, it would configure itself in all others. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.11.0</version>
+        <executions>
+          <execution>
+            <id>batch</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/batch</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-batch</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.springframework.batch</groupId>
+                  <artifactId>spring-batch-core</artifactId>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.springframework.batch</groupId>
+                  <artifactId>spring-batch-infrastructure</artifactId>
+                </artifactItem>
+              </artifactItems>
             </configuration>
           </execution>
         </executions>

@@ -1,6 +1,7 @@
 package io.processhub;
 
 import java.time.Duration;
+import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 
@@ -179,6 +180,25 @@ public final class CallOptions {
      */
     public @Nullable String entityType() {
         return this.entityType;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof CallOptions that && Objects.equals(this.timeout, that.timeout)
+                && Objects.equals(this.idempotencyKey, that.idempotencyKey)
+                && this.declaredExceptions == that.declaredExceptions
+                && Objects.equals(this.entityType, that.entityType);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(this.timeout, this.idempotencyKey, this.declaredExceptions, this.entityType);
+    }
+
+    @Override
+    public String toString() {
+        return "CallOptions[timeout=" + this.timeout + ", idempotencyKey=" + this.idempotencyKey
+                + ", declaredExceptions=" + this.declaredExceptions + ", entityType=" + this.entityType + "]";
     }
 
 }

@@ -2,6 +2,8 @@ package io.processhub;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
@@ -423,6 +425,25 @@ public final class HubMessage {
      */
     public Priority priority() {
         return this.priority;
+    }
+
+    /**
+     * Compare two messages. Their calls are equal only if they are the same object, so a
+     * test of a message with a lambda has to capture it.
+     */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof HubMessage that && components().equals(that.components());
+    }
+
+    @Override
+    public int hashCode() {
+        return components().hashCode();
+    }
+
+    private List<?> components() {
+        return Arrays.asList(this.target, this.delay, this.time, this.name, this.compensation, this.group,
+                this.priority);
     }
 
 }

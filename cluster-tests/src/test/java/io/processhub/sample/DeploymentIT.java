@@ -44,7 +44,7 @@ class DeploymentIT {
             platform.expectFailures();
             platform.kill(second.getFirst());
             platform.jdbc.update(
-                    "insert into processhub_member select 'stale-' || i, cluster_name, '10.77.0.' || (50 + i) || ':5701', 'node', false, '', seen_at from processhub_member, generate_series(1, 200) i");
+                    "insert into processhub_member select 'stale-' || i, cluster_name, '10.77.0.' || (50 + i) || ':5701', 'node', false, '', seen_at from processhub_member, generate_series(1, 200) i where not call_only");
             replaceLoneMember(platform);
         }
     }

@@ -47,10 +47,11 @@ import org.springframework.context.annotation.Import;
  *
  * @see SeveralHubsAutoConfiguration
  */
-@AutoConfiguration(afterName = "org.springframework.boot.hazelcast.autoconfigure.HazelcastAutoConfiguration")
+@AutoConfiguration(afterName = { "org.springframework.boot.hazelcast.autoconfigure.HazelcastAutoConfiguration",
+        "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration" })
 @ConditionalOnBooleanProperty(name = "processhub.enabled", matchIfMissing = true)
 @Conditional(OnNamedHubsCondition.None.class)
-@Import(HubConfiguration.class)
+@Import({ HubConfiguration.class, HubProblemDetailsAutoConfiguration.class })
 public final class ProcessHubAutoConfiguration {
 
     @Bean

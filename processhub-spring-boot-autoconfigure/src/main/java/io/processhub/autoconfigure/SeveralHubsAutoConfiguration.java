@@ -34,10 +34,11 @@ import org.springframework.context.annotation.Import;
  * @see ProcessHubAutoConfiguration
  */
 @AutoConfiguration(before = ProcessHubAutoConfiguration.class,
-        afterName = "org.springframework.boot.hazelcast.autoconfigure.HazelcastAutoConfiguration")
+        afterName = { "org.springframework.boot.hazelcast.autoconfigure.HazelcastAutoConfiguration",
+                "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration" })
 @ConditionalOnBooleanProperty(name = "processhub.enabled", matchIfMissing = true)
 @Conditional(OnNamedHubsCondition.class)
-@Import(HubConfiguration.class)
+@Import({ HubConfiguration.class, HubProblemDetailsAutoConfiguration.class })
 public final class SeveralHubsAutoConfiguration {
 
 }

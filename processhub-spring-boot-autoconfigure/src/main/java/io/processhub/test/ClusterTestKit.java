@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,6 +21,7 @@ import io.processhub.Member;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.autoconfigure.DerivedDefaults;
+import io.processhub.internal.autoconfigure.DisposableDatabase;
 import io.processhub.internal.autoconfigure.TestRows;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hub.LocalHub;
@@ -54,8 +56,9 @@ import static org.awaitility.Awaitility.await;
  * counts as unreachable only after 60 seconds without heartbeats, so that a busy machine
  * causes no partition. {@link #kill} and {@link #split} are detected immediately.
  * <p>
- * Each cluster has its own arbiter row, but stores durable children under the plain hub
- * ID, so a second cluster can recover those of the first. {@link #messages()} and
+ * The cluster can share the database of an application, because it uses a temporary hub
+ * ID and deletes its rows when it closes. To recover the children of another cluster,
+ * pass the same {@code processhub.hub-id} to {@link #properties}. {@link #messages()} and
  * {@link #awaitMessages()} need a shared database. A named embedded database is also
  * shared with the cached contexts of other tests.
  */
@@ -69,6 +72,8 @@ public final class ClusterTestKit implements AutoCloseable {
     private static final int PORTS = 10;
 
     private static final String MANAGEMENT_PORT = "management.server.port";
+
+    private static final Pattern HUB_ID = Pattern.compile("processhub\\.(hubs\\.[^.]+\\.)?hub-?[iI]d");
 
     private static final String CLOCK = "processHubTestClock";
 
@@ -184,7 +189,7 @@ public final class ClusterTestKit implements AutoCloseable {
         all.putAll(parse(properties));
         CuttableNetwork network = new CuttableNetwork(this::addresses);
         SpringApplicationBuilder application = new SpringApplicationBuilder(this.sources).main(this.sources[0])
-            .initializers((starting) -> prepare(starting, network))
+            .initializers((starting) -> prepare(starting, network, all.keySet()))
             .registerShutdownHook(false);
         ConfigurableApplicationContext context = ConcurrentStartup.run(application,
                 all.entrySet()
@@ -225,13 +230,16 @@ public final class ClusterTestKit implements AutoCloseable {
         }
     }
 
-    private void prepare(ConfigurableApplicationContext context, CuttableNetwork network) {
+    private void prepare(ConfigurableApplicationContext context, CuttableNetwork network, Set<String> ownProperties) {
         // Isolate a Hazelcast member that the application configures itself, because the
         // kit can reject it only after it has started.
         String cluster = context.getEnvironment().getRequiredProperty("processhub.cluster.name");
         context.addBeanFactoryPostProcessor((beans) -> IsolatedHazelcast.addTo(beans, cluster));
         context.getBeanFactory().registerSingleton("processHubCuttableNetwork", network);
-        context.addBeanFactoryPostProcessor((beans) -> TestRows.isolateArbiter(beans, this.id, () -> this.closing));
+        boolean namesHub = ownProperties.stream().anyMatch(HUB_ID.asMatchPredicate());
+        context.addBeanFactoryPostProcessor((beans) -> TestRows.isolate(beans, this.id, !namesHub, () -> this.closing));
+        // Each member may have an embedded database or a container of its own.
+        DisposableDatabase.NONE.addTo(context.getEnvironment());
         if (this.clock != null) {
             addClock(context, this.clock);
         }

@@ -7,6 +7,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 import io.processhub.internal.autoconfigure.DerivedDefaults;
+import io.processhub.internal.autoconfigure.DisposableDatabase;
 import io.processhub.internal.autoconfigure.TestRows;
 import io.processhub.internal.autoconfigure.properties.ClusterProperties;
 import io.processhub.internal.test.FreePorts;
@@ -34,6 +35,9 @@ final class IsolatedHubSettings implements BeanDefinitionRegistryPostProcessor {
 
     private static final String NAME = "processhub-alone";
 
+    /** The source of a test's {@code @DynamicPropertySource} methods. */
+    private static final String DYNAMIC_PROPERTIES = "Dynamic Test Properties";
+
     /** Matches the quorum sizes, which must be 1 because no other member will join. */
     private static final Pattern SIZE = Pattern.compile("processhub\\.(hubs\\.[^.]+\\.)?partition-tolerance\\."
             + "(static-quorum\\.quorum-size|majority-quorum\\.initial-cluster-size)");
@@ -49,6 +53,11 @@ final class IsolatedHubSettings implements BeanDefinitionRegistryPostProcessor {
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
         MutablePropertySources sources = this.environment.getPropertySources();
         sources.addLast(new MapPropertySource(DerivedDefaults.TEST, Map.of(DerivedDefaults.TEST, true)));
+        // Spring Boot also takes such a URL for that of a test's database.
+        PropertySource<?> dynamic = sources.get(DYNAMIC_PROPERTIES);
+        if (dynamic != null && dynamic.containsProperty("spring.datasource.url")) {
+            DisposableDatabase.PROVIDED.addTo(this.environment);
+        }
         if (isClusterConfigured(sources)) {
             return;
         }

@@ -15,8 +15,8 @@ import org.springframework.util.ClassUtils;
 /**
  * The properties that decide which beans the auto-configurations define. Ahead-of-time
  * processing fixes these decisions at build time. The hub names, the primary hub, the
- * durability store and the problem details are not listed, because {@link HubRegistrar}
- * reads them again at each startup.
+ * durability store and the problem details are not listed, because their registrars read
+ * them again at each startup.
  */
 enum BeanSwitch {
 

@@ -69,10 +69,12 @@ public final class DatabaseArbitration {
             DataSource database = HubDataSources.select(beans, beans.getBeanProvider(DataSource.class));
             if (database == null) {
                 List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
-                throw names.isEmpty() ? startFailure("there is no DataSource", "Set spring.datasource.url", null)
-                        : startFailure(
-                                "there are several DataSources and none is @Primary: " + String.join(", ", names),
-                                "Mark one of them with @Primary or @ProcessHubDataSource", null);
+                throw new HubStartException(
+                        STRATEGY + " uses a database as arbiter, but there "
+                                + (names.isEmpty() ? "is no DataSource."
+                                        : "are several DataSources and none is @Primary: " + String.join(", ", names)
+                                                + "."),
+                        StartupChecks.adviseOnDataSource(beans) + " Alternatively, choose another strategy.");
             }
             HubDataSources.runInitializers(beans);
             DurableTables tables = PropertyValidation.under(DurableDatabase.PREFIX, properties::toTables);

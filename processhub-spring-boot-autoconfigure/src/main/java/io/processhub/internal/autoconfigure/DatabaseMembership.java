@@ -1,6 +1,8 @@
 package io.processhub.internal.autoconfigure;
 
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 import javax.sql.DataSource;
@@ -58,8 +60,7 @@ record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
         if (database == null) {
             throw new HubStartException(
                     "The cluster is formed through the database (processhub.preset, cluster.join.mode or cluster.ssl.generate-keys), but the application has no DataSource, or several.",
-                    "Add org.springframework.boot:spring-boot-starter-jdbc and a driver, and set spring.datasource.url. Of several DataSources, mark one with @Primary or @ProcessHubDataSource."
-                            + DatabaseSchema.WITHOUT_DATABASE);
+                    StartupChecks.adviseOnDataSource(beans) + DatabaseSchema.WITHOUT_DATABASE);
         }
         DurabilityProperties durability = properties.durability();
         DatabaseSchema schema = new DatabaseSchema(database,
@@ -76,9 +77,10 @@ record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
         }
         DataSource connection = HubDataSources.forMemberTable(database, durability.connections() > 0, limit,
                 schema.tables());
+        SQLException refusal = null;
         if (connection instanceof HubConnectionPool own) {
             try (StartupWait _ = StartupWait.begin("for a connection to the table of members")) {
-                own.awaitFirstConnection();
+                refusal = own.awaitFirstConnection();
             }
         }
         MemberTable table = new JdbcMemberTable(new SqlExecutor(connection, limit), schema.memberTable(),
@@ -89,9 +91,9 @@ record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
                     (connection instanceof HubConnectionPool own) ? own : null);
         }
         catch (NotStoredException ex) {
-            throw new HubStartException(
-                    "This member could not register in " + schema.memberTable() + ". " + ex.getMessage(),
-                    "Connect to a writable database, and grant its user select, insert, update and delete on the table.",
+            throw new HubStartException("This member could not register in " + schema.memberTable() + ". " + ex
+                .getMessage(), DatabaseSchema.adviseOn(Objects.requireNonNullElse(refusal, ex),
+                        "Connect to a writable database, and grant its user select, insert, update and delete on the table."),
                     ex);
         }
     }

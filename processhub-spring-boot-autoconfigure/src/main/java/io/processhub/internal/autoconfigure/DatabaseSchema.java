@@ -44,8 +44,16 @@ record DatabaseSchema(DataSource database, DurableTables tables) {
             throw new HubStartException(
                     "This member needs the database to join its cluster, but cannot connect: "
                             + FailureText.withRoot(ex),
-                    "Check that the database is running, and the spring.datasource properties.", ex);
+                    adviseOn(ex, "Check that the database is running, and the spring.datasource properties."), ex);
         }
+    }
+
+    /** Return the given advice, unless the server has run out of connections. */
+    static String adviseOn(Exception failure, String otherwise) {
+        return SqlFailure.TOO_MANY_CONNECTIONS.isCauseOf(failure)
+                ? "Raise the connection limit of the server or its user, or lower spring.datasource.hikari.maximum-pool-size."
+                        + " Each member opens up to twelve connections besides those of that pool."
+                : otherwise;
     }
 
     /**

@@ -12,7 +12,9 @@ import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
@@ -20,7 +22,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Adds the defaults that depend on the application as the last property source: those of
- * the database preset, of a hub on one machine, and of tests.
+ * the database preset, of a {@link DisposableDatabase}, of a hub on one machine, and of
+ * tests.
  */
 public final class DerivedDefaults {
 
@@ -50,6 +53,12 @@ public final class DerivedDefaults {
     static void applyAll(ConfigurableEnvironment environment) {
         environment.getPropertySources().remove(StrictValueBindHandler.DEFAULTS);
         Map<String, Object> defaults = preset(environment);
+        switch (DisposableDatabase.of(environment)) {
+            case EMBEDDED -> defaults.putAll(Map.of(STORE, "jdbc", "durability.cluster-settle", "0s"));
+            case PROVIDED -> defaults.put("durability.initialize-schema", "always");
+            case NONE -> {
+            }
+        }
         if (isTest(environment) || TrainingRun.isActive()) {
             // Neither keeps data or meets other machines, so neither has to choose.
             Map.of(STORE, "none", STRATEGY, "divergence", BIND_ADDRESS, "127.0.0.1", GENERATE_KEYS, "false")
@@ -85,9 +94,32 @@ public final class DerivedDefaults {
     }
 
     private static boolean impliesPreset(Environment environment) {
+        return (hasExternalUrl(environment) || DisposableDatabase.of(environment) == DisposableDatabase.PROVIDED)
+                && ClassUtils.isPresent(HubRegistrar.JDBC, null) && lacksStore(environment);
+    }
+
+    private static boolean hasExternalUrl(Environment environment) {
         String url = value(environment, "spring.datasource.url");
-        return !url.isEmpty() && !isEmbedded(url) && ClassUtils.isPresent(HubRegistrar.JDBC, null)
-                && hubPrefixes(environment).stream().anyMatch((hub) -> valueFor(environment, hub, STORE).isEmpty());
+        return !url.isEmpty() && !isEmbedded(url);
+    }
+
+    private static boolean lacksStore(Environment environment) {
+        return hubPrefixes(environment).stream().anyMatch((hub) -> valueFor(environment, hub, STORE).isEmpty());
+    }
+
+    /** Return whether no property decides where a hub stores its children. */
+    static boolean leavesStoreOpen(Environment environment) {
+        return lacksStore(environment) && !isSet(environment, "preset") && !hasExternalUrl(environment);
+    }
+
+    /** Return whether no property shows that this member is meant to meet others. */
+    static boolean isAlone(Environment environment) {
+        BindResult<ClusterProperties.Join> join = Binder.get(environment)
+            .bind("processhub.cluster.join", ClusterProperties.Join.class);
+        return !value(environment, PREFIX + "cluster.call-only").equalsIgnoreCase("true")
+                && (join.isBound() ? join.get().mode() == ClusterProperties.Join.Mode.SINGLE
+                        : Stream.of(BIND_ADDRESS, "cluster.advertised-address", "cluster.name", STRATEGY)
+                            .noneMatch((name) -> isSet(environment, name)));
     }
 
     private static void install(ConfigurableEnvironment environment, Map<String, Object> defaults) {
@@ -107,7 +139,11 @@ public final class DerivedDefaults {
 
     /** Return whether a JDBC URL belongs to one of Spring Boot's embedded databases. */
     static boolean isEmbedded(String url) {
-        return Stream.of("jdbc:h2:mem:", "jdbc:hsqldb:mem:", "jdbc:derby:memory:").anyMatch(url::startsWith);
+        // Spring Boot would take any URL for Derby's.
+        return url.contains(":derby:memory:")
+                || ClassUtils.isPresent("org.springframework.boot.jdbc.EmbeddedDatabaseConnection", null)
+                        && Stream.of(EmbeddedDatabaseConnection.H2, EmbeddedDatabaseConnection.HSQLDB)
+                            .anyMatch((type) -> EmbeddedDatabaseConnection.isEmbedded(type.getDriverClassName(), url));
     }
 
     /** Return the prefix of each hub's own properties. */

@@ -59,7 +59,7 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
             ListableBeanFactory beans) {
         DataSource database = HubDataSources.select(beans, databases);
         if (database == null) {
-            throw noneOf(List.of(beans.getBeanNamesForType(DataSource.class)));
+            throw noneOf(beans);
         }
         HubDataSources.reportIfOnlyCandidate(beans);
         DurableTables tables = PropertyValidation.under(PREFIX, properties::toTables);
@@ -153,14 +153,12 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
         return true;
     }
 
-    private static HubStartException noneOf(List<String> names) {
+    private static HubStartException noneOf(ListableBeanFactory beans) {
+        List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
         String problem = names.isEmpty() ? "there is no DataSource"
                 : "there are several DataSources and none is @Primary: " + String.join(", ", names);
-        String action = names.isEmpty()
-                ? "Add org.springframework.boot:spring-boot-starter-jdbc and a driver, and set spring.datasource.url;"
-                        + " or define a bean of type DataSource; or set " + PREFIX + ".store to none."
-                : "Mark one of them with @Primary or @ProcessHubDataSource, or set " + PREFIX + ".store to none.";
-        return new HubStartException(PREFIX + ".store is jdbc, but " + problem + ".", action, null);
+        return new HubStartException(PREFIX + ".store is jdbc, but " + problem + ".",
+                StartupChecks.adviseOnDataSource(beans) + DatabaseSchema.WITHOUT_DATABASE);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 import javax.sql.DataSource;
 
@@ -80,6 +81,7 @@ public class HazelcastConfiguration {
             ObjectProvider<ProcessHubProperties> properties, ObjectProvider<HazelcastMember.Starter> starters,
             MemberTls tls, Environment environment, ListableBeanFactory beans) {
         return new ManagedMember(() -> {
+            StartupChecks.requireChoiceForJob(environment, beans);
             // Validate the properties of all hubs before the member joins a cluster.
             List<HubSettings> hubs = settings.orderedStream().toList();
             children.orderedStream().forEach(StaticChildren::specs);
@@ -96,7 +98,7 @@ public class HazelcastConfiguration {
                 return starter.start(tls.addTo(applications));
             }
             ClusterProperties cluster = properties.getObject().cluster();
-            StartupChecks.requireAddressOnPlatform(environment, cluster);
+            StartupChecks.requireAddressOnPlatform(environment, beans);
             Config config = joining.config(hubs,
                     (address) -> StartupChecks.requireChoicesBeyondLoopback(environment, address));
             // Generated keys are trusted only by the members with the same database.
@@ -108,6 +110,10 @@ public class HazelcastConfiguration {
                     .findFirst()
                     .ifPresent((database) -> config
                         .setClusterName(config.getClusterName() + "/" + database.ownership().databaseId()));
+            }
+            if (DisposableDatabase.of(environment) == DisposableDatabase.EMBEDDED && !TestRows.isIsolated(beans)) {
+                // Another instance would have a database of its own.
+                config.setClusterName(config.getClusterName() + "/" + UUID.randomUUID());
             }
             complete(config, maps, properties);
             if (isVerboseLoggingEnabled(environment)) {
@@ -193,7 +199,9 @@ public class HazelcastConfiguration {
                     .size(),
                 properties.cluster().join().minMembers(), joining.maxWait(),
                 () -> AvailabilityChangeEvent.publish(context, LivenessState.CORRECT), (waiting) -> {
-                    liveMembers.await(waiting);
+                    if (!properties.cluster().callOnly()) {
+                        liveMembers.await(waiting);
+                    }
                     matchingTls.await(waiting);
                 });
     }

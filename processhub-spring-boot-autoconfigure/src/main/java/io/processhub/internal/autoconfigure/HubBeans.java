@@ -182,6 +182,9 @@ public final class HubBeans {
     }
 
     DurableDatabase database() {
+        if (DisposableDatabase.of(environment()) == DisposableDatabase.EMBEDDED) {
+            requireChoiceForDatabase();
+        }
         // This bean waits for a database that is still starting.
         shared(DatabaseMembership.class);
         DurableDatabase database = DurableDatabase.prepare(this.properties.durability(), this.properties.hubId(),
@@ -191,6 +194,12 @@ public final class HubBeans {
             requireOwnership(database);
         }
         return database;
+    }
+
+    private void requireChoiceForDatabase() {
+        if (!TrainingRun.isActive()) {
+            StartupChecks.requireChoiceForDatabase(this.factory.getBeanProvider(DataSource.class));
+        }
     }
 
     private void requireOwnership(DurableDatabase database) {
@@ -293,7 +302,7 @@ public final class HubBeans {
                     throw new HubStartException(
                             "Entity type '" + type
                                     + "' has a retention, but a custom EntityStore cannot list its entities.",
-                            "Remove the retention, or set processhub.durability.store to jdbc.");
+                            "Remove the retention. Alternatively, remove processhub.durability.store, and set spring.datasource.url.");
                 });
             return entityTypes.isEmpty() ? null
                     : new StateRows(dependency(
@@ -320,16 +329,17 @@ public final class HubBeans {
                 ? this.properties.toChildTypes(this.factory, this.view.name(), HubNames.of(environment()))
                 : this.properties.toChildTypes(this.factory, this.properties.hubId(), List.of(this.properties.hubId()));
         if (!isStoreChosen() && !DerivedDefaults.isSet(environment(), "preset")) {
-            StartupChecks.requireChoiceForDatabase(this.factory.getBeanProvider(DataSource.class));
+            requireChoiceForDatabase();
         }
         if (!isStoreChosen() && !this.properties.cluster().callOnly()) {
-            StartupChecks.requireNoState(types);
+            StartupChecks.requireNoState(types, environment(), this.factory);
         }
         return types;
     }
 
     StaticChildren children() {
-        return new StaticChildren(this.properties.children(),
+        // A training run starts no child, and may lack the variables in their arguments.
+        return new StaticChildren(TrainingRun.isActive() ? List.of() : this.properties.children(),
                 (this.view != null) ? this.view.binder() : Binder.get(environment()), get(SpringChildTypes.class),
                 get(HubSettings.class).restart());
     }

@@ -24,9 +24,9 @@ import org.springframework.core.env.Environment;
 /** The beans of all hubs of an application, whether it has one hub or several. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(ProcessHubProperties.class)
-@Import({ HazelcastConfiguration.Completion.class, HazelcastConfiguration.class, HubRegistrar.class,
-        HubBeans.Application.class, ChildrenLifecycle.class, ShutdownOrder.class, HubReadiness.class,
-        ChildEventListeners.class, ChildScheduling.class, HubSchedules.class, ScheduleChild.class })
+@Import({ HazelcastConfiguration.Completion.class, HazelcastConfiguration.class, DisposableDatabase.Detector.class,
+        HubRegistrar.class, HubBeans.Application.class, ChildrenLifecycle.class, ShutdownOrder.class,
+        HubReadiness.class, ChildEventListeners.class, ChildScheduling.class, HubSchedules.class, ScheduleChild.class })
 public class HubConfiguration {
 
     @Bean

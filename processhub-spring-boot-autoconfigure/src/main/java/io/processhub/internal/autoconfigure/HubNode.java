@@ -121,8 +121,9 @@ record HubNode(HazelcastInstance hazelcast, HazelcastCluster cluster) implements
                         + bean + ". ProcessHub can protect only the Hazelcast member that it configures itself.",
                 "Remove the application's Hazelcast configuration, or create its instance in a method annotated with"
                         + " @Bean(defaultCandidate = false). The hub then starts its own member, with TLS."
-                        + " To use the database for storage alone, set processhub.durability.store to jdbc, and do not set"
-                        + " processhub.preset.");
+                        + " To keep that Hazelcast without TLS, remove processhub.preset and processhub.cluster.ssl, and add these lines:"
+                        + "\n    processhub.durability.store=jdbc\n    processhub.partition-tolerance.strategy=database"
+                        + "\n    processhub.cluster.ssl.generate-keys=false");
     }
 
     @Override

@@ -30,7 +30,6 @@ import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.SpringChildTypes;
-import io.processhub.internal.type.Violations;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
@@ -69,15 +68,6 @@ public final class HubRegistrar implements BeanRegistrar {
     public void register(BeanRegistry registry, Environment environment) {
         if (environment instanceof ConfigurableEnvironment configurable) {
             DerivedDefaults.applyAll(configurable);
-        }
-        if (environment.getProperty("processhub.calls.problem-details", "").equalsIgnoreCase("true")
-                && ClassUtils.isPresent("org.springframework.http.ProblemDetail", null)) {
-            registry.registerBean("processHubProblemDetails", CallProblemDetails.class,
-                    (spec) -> spec.supplier((_) -> new CallProblemDetails()));
-            if (Violations.IS_PRESENT) {
-                registry.registerBean("processHubViolationProblemDetails", ViolationProblemDetails.class,
-                        (spec) -> spec.supplier((_) -> new ViolationProblemDetails()));
-            }
         }
         if (environment instanceof ConfigurableReactiveWebEnvironment
                 && environment.getProperty(AUTHENTICATION, "").equalsIgnoreCase("true")) {

@@ -3,17 +3,20 @@ package io.processhub.internal.autoconfigure;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
 
-import io.processhub.internal.autoconfigure.properties.ClusterProperties;
+import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.store.jdbc.session.ServerSessions;
 import io.processhub.internal.type.ChildTypes;
 
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * Fails startup if the application has left a choice open whose default could lose data,
@@ -22,10 +25,33 @@ import org.springframework.core.env.Environment;
  */
 final class StartupChecks {
 
-    private static final String USE_DATABASE = "With PostgreSQL, MySQL or MariaDB, add spring-boot-starter-jdbc and the"
-            + " driver, and set spring.datasource.url instead.";
+    private static final String BATCH_RUNNER = "org.springframework.boot.batch.autoconfigure.JobLauncherApplicationRunner";
+
+    private static final String BIND_ADDRESS = "    processhub.cluster.bind-address=auto\n";
+
+    private static final String USE_DATABASE = """
+                processhub.preset=database
+                processhub.durability.initialize-schema=always    (unless your migrations create the hub's tables)
+            """;
 
     private StartupChecks() {
+    }
+
+    /** Describe how to give the hub a {@code DataSource}. */
+    static String adviseOnDataSource(ListableBeanFactory beans) {
+        if (beans.getBeanNamesForType(DataSource.class).length > 1) {
+            return "Mark one of the DataSources with @Primary or @ProcessHubDataSource.";
+        }
+        return "With PostgreSQL, MySQL or MariaDB, add org.springframework.boot:spring-boot-starter-jdbc and the JDBC driver"
+                + (hasBean(beans, "io.r2dbc.spi.ConnectionFactory")
+                        ? ", and declare a DataSource bean with DataSourceBuilder, because Spring Boot creates none beside R2DBC. Then add these lines:\n"
+                        : ", and add these lines:\n    spring.datasource.url=<the JDBC URL>\n")
+                + USE_DATABASE;
+    }
+
+    private static boolean hasBean(ListableBeanFactory beans, String type) {
+        return ClassUtils.isPresent(type, null)
+                && beans.getBeanNamesForType(ClassUtils.resolveClassName(type, null), true, false).length > 0;
     }
 
     /** Reject a database that was not known when the beans were defined. */
@@ -33,16 +59,30 @@ final class StartupChecks {
         if (!databases.stream().map(ServerSessions::findUrl).allMatch(DerivedDefaults::isEmbedded)) {
             throw new HubStartException(
                     "The application has a database, but the hub would not use it. The database preset applies by"
-                            + " itself only with Spring JDBC and spring.datasource.url.",
+                            + " itself only with Spring JDBC and spring.datasource.url, or with a container.",
+                    "To store children and form the cluster in the database, stop all members, and add these lines:\n"
+                            + USE_DATABASE
+                            + "To keep children and their states only in memory, add this line instead:\n"
+                            + "    processhub.durability.store=none");
+        }
+    }
+
+    /** Reject a batch job that would become a worker without having asked for that. */
+    static void requireChoiceForJob(Environment environment, ListableBeanFactory beans) {
+        if (hasBean(beans, BATCH_RUNNER) && !DerivedDefaults.isSet(environment, "cluster.call-only")
+                && !DerivedDefaults.isTest(environment) && !TrainingRun.isActive()) {
+            throw new HubStartException(
+                    "Spring Boot runs a batch job at startup. As a worker, this instance would take over children"
+                            + " from the running members, and would not exit after the job.",
                     """
-                            Add one of these lines to the configuration. If members are running, stop them all first.
-                                processhub.preset=database          (store children and form the cluster in the database)
-                                processhub.durability.store=none    (keep children and their states only in memory)""");
+                            Add one of these lines to the configuration:
+                                processhub.cluster.call-only=true     (for a job, which may call children and then exits)
+                                processhub.cluster.call-only=false    (for a worker that keeps running)""");
         }
     }
 
     /** Reject the types whose state a restart would lose unnoticed. */
-    static void requireNoState(ChildTypes types) {
+    static void requireNoState(ChildTypes types, Environment environment, ListableBeanFactory beans) {
         List<String> stateful = types.names()
             .stream()
             .filter((type) -> types.stateType(type) != null && types.isDurable(type))
@@ -51,29 +91,34 @@ final class StartupChecks {
             throw new HubStartException(
                     "The child types " + stateful + " have a State, but the hub has no database. All states would be"
                             + " lost when the last member stops.",
-                    "To keep them only in memory, add this line to the configuration:\n"
+                    "To keep them only in memory, add this to the configuration:\n"
                             + "    processhub.durability.store=none\n"
-                            + "Instances on several machines then also need processhub.cluster.bind-address, or each has its own states.\n"
-                            + USE_DATABASE);
+                            + (lacksAddressOnPlatform(environment) ? BIND_ADDRESS + adviseOnNetwork(environment)
+                                    : "Instances on several machines then also need processhub.cluster.bind-address, or each has its own states.\n")
+                            + "To store them, give the hub a database instead. " + adviseOnDataSource(beans));
         }
     }
 
-    /** Reject the default of loopback where each instance has a network of its own. */
-    static void requireAddressOnPlatform(Environment environment, ClusterProperties cluster) {
+    private static boolean lacksAddressOnPlatform(Environment environment) {
         CloudPlatform platform = CloudPlatform.getActive(environment);
-        if (platform != null && platform != CloudPlatform.NONE
-                && cluster.join().mode() != ClusterProperties.Join.Mode.SINGLE
-                && !DerivedDefaults.isSet(environment, DerivedDefaults.BIND_ADDRESS)) {
+        return platform != null && platform != CloudPlatform.NONE
+                && !DerivedDefaults.value(environment, "processhub.cluster.join.mode").equalsIgnoreCase("single")
+                && !DerivedDefaults.isSet(environment, DerivedDefaults.BIND_ADDRESS);
+    }
+
+    /** Reject the default of loopback where each instance has a network of its own. */
+    static void requireAddressOnPlatform(Environment environment, ListableBeanFactory beans) {
+        if (lacksAddressOnPlatform(environment)) {
             throw new HubStartException(
-                    "The application runs on " + platform + ", but the hub listens on loopback by default. Its"
+                    "The application runs on " + CloudPlatform.getActive(environment)
+                            + ", but the hub listens on loopback by default. Its"
                             + " instances would never meet, and each would run every child.",
-                    """
-                            Add these lines to the configuration:
-                                processhub.cluster.bind-address=auto
-                                processhub.cluster.join.members=<host:5701 of each instance, or a name for all>
+                    "Add these lines to the configuration:\n" + BIND_ADDRESS + adviseOnNetwork(environment) + """
                             If only one instance ever runs, even during a deployment, add this line instead:
                                 processhub.cluster.join.mode=single
-                            """ + USE_DATABASE);
+                            If this machine is not part of that platform, add this line instead:
+                                spring.main.cloud-platform=none
+                            The members can also meet in a database.\s""" + adviseOnDataSource(beans));
         }
     }
 
@@ -83,6 +128,24 @@ final class StartupChecks {
      * @param address an IP address, a pattern such as {@code 10.*.*.*}, or a host name
      */
     static void requireChoicesBeyondLoopback(Environment environment, String address) {
+        if (!missingBeyondLoopback(environment).isEmpty() && !isLoopback(address)) {
+            throw new HubStartException(
+                    "Other machines can reach this member at " + address
+                            + ", so it needs a partition tolerance strategy and a decision on TLS.",
+                    "Add these lines to the configuration of all members:\n" + adviseOnNetwork(environment)
+                            + "With a database, processhub.preset=database replaces all of these.");
+        }
+    }
+
+    private static String adviseOnNetwork(Environment environment) {
+        return missingBeyondLoopback(environment).stream()
+            .map((line) -> "    " + line + "\n")
+            .collect(Collectors.joining())
+                + "    processhub.cluster.join.members=<host:5701 of each instance, or a name for all>"
+                + "    (unless the members find each other in another way)\n";
+    }
+
+    private static List<String> missingBeyondLoopback(Environment environment) {
         List<String> missing = new ArrayList<>();
         for (String hub : DerivedDefaults.hubPrefixes(environment)) {
             String strategy = DerivedDefaults.valueFor(environment, hub, DerivedDefaults.STRATEGY);
@@ -101,15 +164,7 @@ final class StartupChecks {
             missing.add("processhub.cluster.ssl.bundle=<the name of an SSL bundle>    (or turn TLS off with"
                     + " processhub.cluster.ssl.generate-keys=false, so that anyone who reaches the port can join)");
         }
-        if (!missing.isEmpty() && !isLoopback(address)) {
-            throw new HubStartException(
-                    "Other machines can reach this member at " + address
-                            + ", so it needs a partition tolerance strategy and a decision on TLS.",
-                    "Add these lines to the configuration of all members:\n    " + String.join("\n    ", missing)
-                            + "\nMembers on several machines also need a way to find each other, such as this one:"
-                            + "\n    processhub.cluster.join.members=<host:5701 of each instance, or a name for all>"
-                            + "\nWith a database, processhub.preset=database replaces all of these.");
-        }
+        return missing;
     }
 
     static boolean isLoopback(String address) {

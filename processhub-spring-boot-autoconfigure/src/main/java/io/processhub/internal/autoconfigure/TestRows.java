@@ -50,16 +50,16 @@ public final class TestRows implements DisposableBean {
     }
 
     /**
-     * Give a test cluster its own arbiter row. Call this for each member. The rows of
-     * durable children are not isolated, so that a test can restore the children in a
-     * second cluster.
+     * Give a test cluster its own rows. Call this for each member.
      * @param cluster the ID of the test cluster, which is the same for all its members
-     * @param clusterEnded whether the row may be deleted when this application context
+     * @param includesChildren whether that also applies to the rows of durable children,
+     * which a second cluster then cannot restore
+     * @param clusterEnded whether the rows may be deleted when this application context
      * closes
      */
-    public static void isolateArbiter(ConfigurableListableBeanFactory beans, UUID cluster,
+    public static void isolate(ConfigurableListableBeanFactory beans, UUID cluster, boolean includesChildren,
             BooleanSupplier clusterEnded) {
-        new TestRows(cluster, false, clusterEnded).register(beans);
+        new TestRows(cluster, includesChildren, clusterEnded).register(beans);
     }
 
     private void register(ConfigurableListableBeanFactory beans) {

@@ -204,7 +204,7 @@ public final class Erasure {
             database.requireSchema();
         }
         if (this.selector.group() != null) {
-            return (database == null) ? "this hub has no messages without processhub.durability.store=jdbc" : null;
+            return (database == null) ? "this hub has no messages without a database (spring.datasource.url)" : null;
         }
         String given = this.selector.type();
         for (String type : (given != null) ? Set.of(given) : this.host.entityTypes()) {

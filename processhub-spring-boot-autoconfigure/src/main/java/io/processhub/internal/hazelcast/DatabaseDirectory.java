@@ -74,8 +74,10 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
         this.heartbeat = new TableHeartbeat(table, INTERVAL);
         this.callOnly = callOnly;
         this.keys = (keyRotation != null) ? new GeneratedKeys(keyRotation, this::isTrusted) : null;
-        this.awaitsHiddenMembers = !callOnly && !table.isInMemory();
         beat();
+        // In this order, so that the proof covers the rows that were read.
+        this.awaitsHiddenMembers = !callOnly && !table.isInMemory()
+                && (table.unrestoredFor().compareTo(PROOF_OF_LIFE) < 0 || !this.heartbeat.peers().isEmpty());
         this.firstReadAt = Time.nanos();
         this.heartbeat.repeat(this::tryBeat);
     }

@@ -79,8 +79,8 @@ final class MessageCommits implements MessageOutbox {
     static TransactionalStore requireDatabase(StateSettings settings) {
         TransactionalStore database = settings.store().database();
         if (database == null) {
-            throw new ProcessHubException("Messages are unavailable, because they need a database. Set"
-                    + " processhub.durability.store to jdbc; an embedded H2 database is enough to try them.");
+            throw new ProcessHubException("Messages are unavailable, because they need a database. "
+                    + TransactionalStore.SETUP + ". An embedded H2 database is enough to try them.");
         }
         database.requireSchema();
         return database;

@@ -18,9 +18,11 @@ import java.time.Instant;
  * confirmed again, or zero if the strategy's outage time applies
  * @param committed whether the request that returned the record has also written it, and
  * the arbiter has acknowledged that commit
+ * @param vacantFor for how long the arbiter has certainly listed no voter, which a
+ * restored backup cannot show
  */
 public record ArbiterRecord(VoterSet voterSet, boolean seen, Instant confirmedAt, Instant readAt, Duration timeout,
-        boolean committed) {
+        boolean committed, Duration vacantFor) {
 
     /**
      * Return whether some member has committed this record. Otherwise it may exist only
@@ -28,6 +30,16 @@ public record ArbiterRecord(VoterSet voterSet, boolean seen, Instant confirmedAt
      */
     public boolean isProven() {
         return this.seen || this.committed;
+    }
+
+    /**
+     * Return a copy of a record without voters, for an arbiter that has not been restored
+     * for the given time.
+     */
+    public ArbiterRecord unrestoredFor(Duration time) {
+        Duration age = Duration.between(this.confirmedAt, this.readAt);
+        return new ArbiterRecord(this.voterSet, this.seen, this.confirmedAt, this.readAt, this.timeout, this.committed,
+                (age.compareTo(time) < 0) ? age : time);
     }
 
     /** Return the record's number, which increases each time the record is replaced. */

@@ -41,6 +41,11 @@ final class ArbiterVoting extends Voting {
 
     private Instant admittedAt = Instant.MAX;
 
+    /**
+     * A voter set that has followed a vacancy in which all earlier leases have expired.
+     */
+    private Term afterVacancy = Term.NONE;
+
     /** The voters that have {@linkplain Resignations resigned}, possibly this member. */
     private final Set<MemberId> resigned = new LinkedHashSet<>();
 
@@ -99,6 +104,11 @@ final class ArbiterVoting extends Voting {
     Duration promise(Duration extension) {
         return extension.isZero() ? extension : Collections.min(List.of(extension, LeaseTimes.MAX_EXTENSION,
                 this.arbiterLease.remaining(term().ballot(), member().now()).plus(this.times.duration())));
+    }
+
+    /** Let a voter set begin without the wait for earlier leases. */
+    void followsVacancy(Term term) {
+        this.afterVacancy = term;
     }
 
     void resign(MemberId voter) {
@@ -183,7 +193,8 @@ final class ArbiterVoting extends Voting {
         if (present.voters().size() > 1) {
             this.grantReader.requestGrants(present::hasVoter);
         }
-        else if (isFirst(present) || !member().now().isBefore(this.admittedAt.plus(this.times.reservationTimeout()))) {
+        else if (isFirst(present) || present.term().equals(this.afterVacancy)
+                || !member().now().isBefore(this.admittedAt.plus(this.times.reservationTimeout()))) {
             this.table.raiseFloor(present.floor());
             establish(present);
         }

@@ -458,6 +458,9 @@ final class Arbitration implements VoterSetManager {
         Effect.CallArbiter question = request.effect();
         boolean voted = this.voting.mayVote();
         long number = (last == null) ? 0 : last.number();
+        if (last != null && last.committed() && question.next() != null && followsVacancy(question)) {
+            this.voting.followsVacancy(last.voterSet().term());
+        }
         this.lastResponseAt = request.sentAt();
         this.lastRecord = last;
         this.replacement.observe(last, request.sentAt());
@@ -486,6 +489,18 @@ final class Arbitration implements VoterSetManager {
         if (!voted && this.voting.mayVote()) {
             this.lease.renewSoon();
         }
+    }
+
+    /**
+     * Return whether a request has replaced a record that had listed no voter for longer
+     * than any lease lasts. After a pause of this member, a restore could have brought
+     * that record back.
+     */
+    private boolean followsVacancy(Effect.CallArbiter question) {
+        ArbiterRecord before = this.lastRecord;
+        return before != null && before.number() == question.number()
+                && before.vacantFor().compareTo(this.times.reservationTimeout()) >= 0
+                && !isOver(this.lastResponseAt, this.times.duration());
     }
 
     private void measureLatency(Request request) {

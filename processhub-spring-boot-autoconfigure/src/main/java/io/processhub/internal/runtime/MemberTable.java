@@ -32,6 +32,11 @@ public interface MemberTable {
         return false;
     }
 
+    /** Return for how long the table has certainly not been restored from a backup. */
+    default Duration unrestoredFor() {
+        return Duration.ZERO;
+    }
+
     /**
      * What a member publishes about itself.
      *

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface TransactionalStore {
 
+    /** The advice for a hub that has no such store. */
+    String SETUP = "Set spring.datasource.url and leave processhub.durability.store unset, or set processhub.preset to database";
+
     /**
      * Verify the schema, in case the database was unreachable at startup. After the first
      * success, this method does not query the database.

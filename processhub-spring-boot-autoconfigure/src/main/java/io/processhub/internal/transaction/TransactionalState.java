@@ -15,6 +15,7 @@ import io.processhub.ChildStateException;
 import io.processhub.State;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.store.TransactionalStore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,8 +132,8 @@ public final class TransactionalState extends StateBinding implements State<Obje
 
     @Override
     @Nullable String transactionObstacle() {
-        return (row() != null) ? null
-                : "the state is not stored in the application's database. Set processhub.durability.store to jdbc and keep the type durable, or make the change outside the transaction";
+        return (row() != null) ? null : "the state is not stored in the application's database. "
+                + TransactionalStore.SETUP + ". Also keep the type durable, or make the change outside the transaction";
     }
 
     @Override

@@ -245,7 +245,7 @@ public final class SpringChildTypes
                 log.warn(
                         "Child type '{}' uses @Transactional, but its State is not stored in the application's database, so changing it in a transaction will fail. {}, or change the State outside the transaction.",
                         type.name(), hasDatabase ? "Remove durable = false from @HubProcess"
-                                : "Set processhub.durability.store to jdbc");
+                                : "Give the hub a database with spring.datasource.url");
             }
         }
     }

@@ -22,6 +22,7 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -90,8 +91,12 @@ class ApplicationFaultsClusterTest {
         assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
         context.getBean(HazelcastConfiguration.OWN, HazelcastInstance.class).getLifecycleService().terminate();
         await().until(() -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
+        await().until(() -> availability.getLivenessState() == LivenessState.BROKEN);
+        // Spring Boot publishes both at the end of its startup.
+        AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
         AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
-        await().until(() -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
+        await().until(() -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC
+                && availability.getLivenessState() == LivenessState.BROKEN);
     }
 
     @Test

@@ -61,8 +61,11 @@ class DurabilityReportClusterTest {
     }
 
     @Test
-    void durabilityIsOffByDefaultWithAnEmbeddedDatabase() {
+    void anEmbeddedDatabaseIsUsedUnlessDurabilityIsTurnedOff() {
         this.none.withBean(DataSource.class, H2Databases::inMemory)
+            .run((context) -> assertThat(context).hasSingleBean(RegistryStore.class));
+        this.none.withBean(DataSource.class, H2Databases::inMemory)
+            .withPropertyValues(PREFIX + "store=none")
             .run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(RegistryStore.class));
     }
 

@@ -11,6 +11,7 @@ import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -88,6 +89,50 @@ class LoneVoterTest {
         stage.advance(5900 - handshakeMillis);
         assertThat(simulation.arbiter().replacements()).isEqualTo(records);
         stage.await("four voters", () -> stage.a().quorum().required() == 4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "3000, true", "0, false" })
+    void theTimeSinceTheLastVoterHasLeftCountsTowardTheWaitForLeases(int millis, boolean quick) {
+        ScenarioCluster stage = vacant();
+        stage.advance(millis);
+
+        SimNode successor = stage.simulation().join();
+
+        assertThat(stage.advanceUntil(900, () -> successor.quorum().held())).isEqualTo(quick);
+        stage.awaitQuorum(successor);
+    }
+
+    /** A restore that the arbiter does not notice shows what the proof prevents. */
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void aRestoredVacancyDoesNotShortenTheWaitForLeases(boolean noticed) {
+        ScenarioCluster stage = vacant();
+        Simulation simulation = stage.simulation();
+        Runnable restore = simulation.arbiter().backUp(noticed);
+        SimNode hidden = simulation.join();
+        SimNode other = simulation.join();
+        stage.awaitQuorum(hidden, other);
+        simulation.sides().split(List.of(other), 0, 100);
+        simulation.kill(other);
+        stage.advance(20_000);
+
+        restore.run();
+        // The new member reads the record before the hidden one can write it again.
+        simulation.arbiter().cut(hidden, Duration.ofMillis(400));
+        SimNode successor = simulation.joinApart();
+
+        assertThat(stage.advanceUntil(900, () -> hidden.leaseLeft().isPositive() && successor.leaseLeft().isPositive()))
+            .as("both have a lease")
+            .isEqualTo(!noticed);
+    }
+
+    private static ScenarioCluster vacant() {
+        ScenarioCluster stage = alone(2);
+        stage.a().drain();
+        stage.await("the last member to leave",
+                () -> stage.simulation().alive().isEmpty() && !stage.simulation().arbiter().isVoter(stage.a()));
+        return stage;
     }
 
     private static boolean losesLease(ScenarioCluster stage, int seconds) {

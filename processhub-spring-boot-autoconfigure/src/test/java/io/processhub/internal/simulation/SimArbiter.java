@@ -56,6 +56,8 @@ final class SimArbiter {
 
     private boolean ignoresWrites;
 
+    private Instant restoredAt = Instant.EPOCH;
+
     private Duration latency = Duration.ZERO;
 
     /** When each member's connections for reads and for writes are open. */
@@ -218,8 +220,13 @@ final class SimArbiter {
             row.voters = next;
         }
         VoterSet voters = row.voters;
-        return (voters == null) ? null
-                : new ArbiterRecord(voters, row.seen, row.confirmedAt, now(), row.timeout, writes);
+        if (voters == null) {
+            return null;
+        }
+        ArbiterRecord read = new ArbiterRecord(voters, row.seen, row.confirmedAt, now(), row.timeout, writes,
+                Duration.ZERO);
+        return (voters.voters().isEmpty() && !writes)
+                ? read.unrestoredFor(Duration.between(this.restoredAt, this.scheduler.now())) : read;
     }
 
     private boolean changes(Row row, Effect.CallArbiter question) {
@@ -234,10 +241,7 @@ final class SimArbiter {
      */
     void depose(Deposed kind, Map<SimNode, Duration> nameDelays) {
         Row copy = new Row();
-        copy.voters = this.row.voters;
-        copy.seen = this.row.seen;
-        copy.confirmedAt = this.row.confirmedAt;
-        copy.timeout = this.row.timeout;
+        copy.set(this.row);
         nameDelays.forEach((node, delay) -> this.formerPrimaries.put(node,
                 new FormerPrimary(copy, kind, this.scheduler.now().plus(delay))));
     }
@@ -269,6 +273,13 @@ final class SimArbiter {
         private Instant confirmedAt = Instant.MIN;
 
         private Duration timeout = Duration.ZERO;
+
+        void set(Row other) {
+            this.voters = other.voters;
+            this.seen = other.seen;
+            this.confirmedAt = other.confirmedAt;
+            this.timeout = other.timeout;
+        }
 
     }
 
@@ -307,10 +318,24 @@ final class SimArbiter {
     boolean failOver() {
         if (!this.calm) {
             this.row.voters = this.before;
+            this.restoredAt = this.scheduler.now();
             this.row.timeout = Duration.ZERO;
             this.row.seen = true;
         }
         return !this.calm;
+    }
+
+    /**
+     * Take a backup, and return the action that restores it.
+     * @param noticed whether the arbiter's witness shows the restore, as it must
+     */
+    Runnable backUp(boolean noticed) {
+        Row backup = new Row();
+        backup.set(this.row);
+        return () -> {
+            this.row.set(backup);
+            this.restoredAt = noticed ? this.scheduler.now() : this.restoredAt;
+        };
     }
 
     /** Restore a backup that was taken before any member ran. */

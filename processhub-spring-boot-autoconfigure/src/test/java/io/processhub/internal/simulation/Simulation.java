@@ -260,6 +260,12 @@ final class Simulation {
         return join(place, place);
     }
 
+    /** Add a member to the side that has last been split off. */
+    SimNode joinApart() {
+        String place = "m" + ++this.named;
+        return join(place, place, this.sides.all().getLast());
+    }
+
     /** Add a node that does not run the hub. */
     SimNode joinWithoutHub() {
         String place = "n" + ++this.named;

@@ -18,8 +18,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * must be the same on all members.
  *
  * @param store Where to persist children so that they survive a restart of all members.
- * Without a database, it must be set for a State or an idempotency key to be accepted.
+ * Defaults to jdbc with the preset, or with embedded H2 and no cluster settings. Without
+ * a database, it must be set for a State or an idempotency key to be accepted.
  * @param initializeSchema When to create or upgrade the tables at application startup.
+ * Defaults to always for the database of a container.
  * @param tablePrefix Prefix of the table names. May include a database schema.
  * @param timeLimit Maximum time to wait for the database to persist a start or stop
  * before the operation is rejected. Also the timeout of each response to the hub's other

@@ -37,7 +37,8 @@ import org.springframework.util.unit.DataSize;
  * @param preset Set of defaults for the other properties. With database, instances that
  * share a database store their children there, discover each other there, use it as
  * arbiter, and connect with mutual TLS. Defaults to database if spring.datasource.url
- * names a database that is not embedded, unless processhub.durability.store is set.
+ * names a database that is not embedded, or a container provides it, unless
+ * processhub.durability.store is set.
  * @param hubId ID of the hub. Members with the same hub ID share their children.
  * @param distribution Selection of the member that owns a child.
  * @param redundancy Number of replicas of each child.

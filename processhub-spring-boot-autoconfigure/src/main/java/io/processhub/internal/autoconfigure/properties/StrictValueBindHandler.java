@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.logging.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -170,14 +171,17 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
         });
     }
 
-    /** Spring Boot binds a placeholder that it cannot resolve as ordinary text. */
+    /**
+     * Spring Boot binds a placeholder that it cannot resolve as ordinary text. An image
+     * is built without the variables of its deployment.
+     */
     private static Object requireResolved(ConfigurationProperty property, Object result) {
         Matcher placeholder = PLACEHOLDER
             .matcher((result instanceof String || result instanceof Collection) ? result.toString() : "");
         String raw = property.getValue().toString();
-        if (placeholder.find() && raw.contains("${") && !raw.contains("\\${")) {
+        if (!TrainingRun.isActive() && placeholder.find() && raw.contains("${") && !raw.contains("\\${")) {
             throw new IllegalArgumentException("The placeholder " + placeholder.group()
-                    + " has no value. Define it, or precede it with a backslash if it is meant as text.");
+                    + " has no value. Define it. If it is meant as text, precede it with a backslash, or with two in a .properties file.");
         }
         return result;
     }

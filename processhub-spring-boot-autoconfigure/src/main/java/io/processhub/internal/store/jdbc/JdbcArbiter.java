@@ -39,6 +39,8 @@ public final class JdbcArbiter implements Arbiter {
 
     private final String table;
 
+    private final RestoreWitness witness;
+
     private final String hubId;
 
     private final Duration limit;
@@ -56,6 +58,7 @@ public final class JdbcArbiter implements Arbiter {
             boolean unpooled) {
         this.primary = primary;
         this.table = tables.arbiterTable();
+        this.witness = new RestoreWitness(tables.prefix() + "MEMBER");
         this.hubId = hubId;
         this.limit = limit;
         this.writer = new ArbiterConnection(database, unpooled, primary, "processhub-arbiter-" + hubId);
@@ -172,9 +175,12 @@ public final class JdbcArbiter implements Arbiter {
                     return new ArbiterRecord(
                             VoterSet.arbitrated(row.getLong(1), voters(row.getString(2)), row.getLong(3)), seen > 0,
                             Instant.ofEpochMilli(row.getLong(5)), Instant.ofEpochMilli(row.getLong(6)),
-                            Duration.ofMillis((seen == 1) ? 0 : Math.abs(seen)), row.getLong(1) == committed);
+                            Duration.ofMillis((seen == 1) ? 0 : Math.abs(seen)), row.getLong(1) == committed,
+                            Duration.ZERO);
                 });
-        return found.isEmpty() ? null : found.getFirst();
+        ArbiterRecord last = found.isEmpty() ? null : found.getFirst();
+        return (last != null && committed < 0 && last.voterSet().voters().isEmpty())
+                ? last.unrestoredFor(this.witness.age(session)) : last;
     }
 
     /**

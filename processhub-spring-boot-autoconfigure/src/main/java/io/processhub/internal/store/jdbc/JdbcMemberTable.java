@@ -72,6 +72,11 @@ public record JdbcMemberTable(SqlExecutor executor, String table, String cluster
     }
 
     @Override
+    public Duration unrestoredFor() {
+        return this.executor.execute(new RestoreWitness(this.table)::ageOrRenew);
+    }
+
+    @Override
     public boolean isInMemory() {
         return this.executor.execute((session) -> Dialects.isInMemory(session.connection().getMetaData().getURL()));
     }

@@ -69,6 +69,23 @@ public interface Dialect {
     /** Return whether a vendor-specific SQL state or error code is of a kind. */
     boolean reports(SqlFailure kind, String state, int code);
 
+    /**
+     * Return the expressions that identify a transaction on this run of the server, or
+     * {@code null} if the database does not show which transaction has written a row.
+     */
+    default @Nullable Stamps stamps() {
+        return null;
+    }
+
+    /**
+     * Two expressions that are equal only for a row that no restore has written.
+     *
+     * @param current identifies the current transaction
+     * @param ofRow identifies the transaction that has written the selected row
+     */
+    record Stamps(String current, String ofRow) {
+    }
+
     /** Return whether a JDBC URL names a database that ends with this JVM. */
     default boolean isInMemory(String url) {
         return false;

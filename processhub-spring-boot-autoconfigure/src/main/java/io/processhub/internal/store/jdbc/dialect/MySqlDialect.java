@@ -55,6 +55,7 @@ class MySqlDialect implements Dialect {
             case UNAVAILABLE -> state.equals("70100");
             case DUPLICATE_KEY -> code == 1062;
             case LOCK_TIMEOUT -> code == 1205;
+            case TOO_MANY_CONNECTIONS -> code == 1040 || code == 1203 || code == 1226;
             case FORBIDDEN -> code == 1142;
             case DISK_FULL -> code == 1021 || code == 1114;
             case KEY_COLLISION -> code == 1690;

@@ -56,6 +56,7 @@ final class PostgresDialect implements Dialect {
             case LOCK_TIMEOUT -> state.equals("55P03");
             case FORBIDDEN -> state.equals("42501");
             case DISK_FULL -> state.equals("53100");
+            case TOO_MANY_CONNECTIONS -> state.equals("53300");
             case STARTING -> state.equals("57P03");
             case OTHER_PRODUCT -> state.equals("42883");
             default -> false;
@@ -92,6 +93,17 @@ final class PostgresDialect implements Dialect {
     @Override
     public String isPrimary() {
         return "not pg_is_in_recovery()";
+    }
+
+    /**
+     * A logical restore changes {@code xmin}, a physical one or a failover the server,
+     * and a copy from a template the database's OID.
+     */
+    @Override
+    public Stamps stamps() {
+        String database = SERVER
+                + " || ':' || (select oid from pg_database where datname = current_database()) || ':' || ";
+        return new Stamps(database + "(txid_current() % 4294967296)", database + "cast(xmin as text)");
     }
 
     @Override

@@ -52,6 +52,9 @@ public enum SqlFailure {
     /** The server does not accept connections yet. */
     STARTING,
 
+    /** The server or the user has reached the limit of connections. */
+    TOO_MANY_CONNECTIONS,
+
     /** The server accepts no connections while another member runs a script. */
     SUSPENDED,
 

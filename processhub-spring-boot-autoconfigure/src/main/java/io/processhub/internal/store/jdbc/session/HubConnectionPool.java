@@ -169,13 +169,16 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     /**
      * Open the first connection. Unlike a statement, this waits for a login that outlasts
      * the timeout. A failure is left to the first statement.
+     * @return that failure, if any
      */
-    public void awaitFirstConnection() {
+    public @Nullable SQLException awaitFirstConnection() {
         try {
             getConnection().close();
+            return null;
         }
         catch (SQLException ex) {
             log.debug("Failed to open the first connection.", ex);
+            return ex;
         }
     }
 
