@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
+import io.processhub.internal.CurrentChild;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param <A> the type of the child's arguments
  */
 public interface ChildContext<A extends @Nullable Object> {
+
+    /**
+     * Return the child whose code the current thread runs. The hub sets it before any
+     * advice runs, and puts the child's ID into the MDC as {@code processhub.child}.
+     * @return the context, or an empty optional on a thread that the hub has not started
+     */
+    static Optional<ChildContext<?>> current() {
+        return Optional.ofNullable(CurrentChild.get());
+    }
 
     /**
      * Return the ID of this child.
@@ -86,6 +96,50 @@ public interface ChildContext<A extends @Nullable Object> {
     default void awaitActiveRole() throws InterruptedException {
         while (role() != Role.ACTIVE) {
             sleep(Duration.ofMillis(100));
+        }
+    }
+
+    /**
+     * Return a proxy of this child, to give to a client as its listener. Each callback
+     * runs as a call does, but its arguments are not copied.
+     * <ul>
+     * <li>The client's thread waits until the callback has committed. A method that
+     * returns a {@code CompletionStage} does not wait, and its stage completes then.</li>
+     * <li>A callback that throws or is rejected fails this instance, and no later one
+     * runs. A standby rejects callbacks.</li>
+     * <li>Once this instance is stopping, callbacks that have not begun fail with a
+     * {@link ChildCallException}. None reaches another instance.</li>
+     * <li>A waiting callback from within a call or a transaction of this child runs at
+     * once, and commits or fails with it. Callbacks can overlap {@code run} and
+     * {@link ChildLifecycle#onActivate()}.</li>
+     * <li>A default method that the child does not override runs in the client.</li>
+     * </ul>
+     * A call or callback must not wait for the client's thread, which may be waiting for
+     * its own turn.
+     * @param <T> the listener's type
+     * @param listener an interface that the child implements
+     * @return the proxy
+     * @throws IllegalArgumentException if the child does not implement the interface, or
+     * one of its methods suspends or returns another asynchronous type
+     */
+    <T> T self(Class<T> listener);
+
+    /**
+     * Block until this child has to end. The interrupt that announces the end is cleared,
+     * so that it does not disturb the closing of a client.
+     * @throws InterruptedException if the thread is interrupted while the child is active
+     */
+    default void awaitStop() throws InterruptedException {
+        try {
+            while (isActive()) {
+                sleep(Duration.ofSeconds(1));
+            }
+            sleep(Duration.ZERO);
+        }
+        catch (InterruptedException ex) {
+            if (isActive()) {
+                throw ex;
+            }
         }
     }
 

@@ -6,8 +6,8 @@ package io.processhub;
  * <p>
  * A {@link HubProcess} class with neither an {@code idleTimeout} nor a {@code run} method
  * is an ordinary child, not an entity. Such a child holds no thread between calls. Start
- * it by its type name, with {@code ChildSpec.of(id, "type", args)}. The child receives
- * its arguments through a {@code ChildContext<Args>} constructor parameter.
+ * it with {@code ChildSpec.of(id, Type.class).args(args)}. The child receives its
+ * arguments through a {@code ChildContext<Args>} constructor parameter.
  * <p>
  * An entity that implements this interface counts as working without being called. After
  * a move or a takeover, it is activated on its new member without waiting for a call.

@@ -96,14 +96,15 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     }
 
     /**
-     * Create a spec for a child that takes no arguments.
+     * Create a spec for a child that takes no arguments, or that has no {@code run}
+     * method and receives them through {@link #args(Object)}.
      * @param id the child ID
      * @param type the class that implements the child
      * @return the spec
      * @throws IllegalArgumentException if the ID is not a valid {@link ChildKey}, or the
      * class is not annotated with {@link HubProcess}
      */
-    public static ChildSpec of(String id, Class<? extends ChildProcess<Void>> type) {
+    public static ChildSpec of(String id, Class<?> type) {
         return of(id, typeName(type), (Object) null);
     }
 

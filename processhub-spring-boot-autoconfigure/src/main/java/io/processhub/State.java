@@ -60,12 +60,12 @@ import java.util.function.UnaryOperator;
  *
  * <h2>Other threads</h2>
  * <p>
- * Use {@link #update} in {@code run}, in a future and in a callback. {@code set} fails if
- * the state has changed since this thread read it. The hub cannot tell which call a
- * thread continues, so {@code set} also fails if the state has changed since any call
- * with an incomplete result may have read it. On those threads, a change in place is not
- * stored. It fails the incomplete call or, if there is none, the thread's next read or
- * the {@code run} method when it returns.
+ * Give a client {@link ChildContext#self}, and use {@link #update} in {@code run} and in
+ * a future. {@code set} fails if the state has changed since this thread read it. The hub
+ * cannot tell which call a thread continues, so {@code set} also fails if the state has
+ * changed since any call with an incomplete result may have read it. On those threads, a
+ * change in place is not stored. It fails the incomplete call or, if there is none, the
+ * thread's next read or the {@code run} method when it returns.
  * <p>
  * A failed call keeps its idempotency key if the state changed while its result was
  * incomplete, or if the thread that completed the result has committed a transaction or
@@ -73,8 +73,9 @@ import java.util.function.UnaryOperator;
  * the method waits for.
  * <p>
  * The hub cannot trace a value that your code carries from a completed call to another
- * thread, or from one call into another. It logs a warning when a thread that has never
- * read the state replaces it.
+ * thread, or from one call into another. On a thread that the hub has not started,
+ * {@code set} therefore fails unless that thread or an incomplete call may have read the
+ * state.
  * <p>
  * The threads of one child take turns at the state. A call or transaction holds it from
  * its first access to its end, even if the child is {@code @Concurrent} and so runs

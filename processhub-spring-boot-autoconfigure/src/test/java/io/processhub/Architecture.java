@@ -36,6 +36,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.processhub.internal.CurrentChild;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.message.DeliveryRules;
 import io.processhub.internal.message.MessageWait;
@@ -194,7 +195,7 @@ final class Architecture {
         return in(with(DECISIONS, "", "protocol", "quorum", "registry", "coordination"))
             .or(belongToAnyOf(CallTransaction.class, StateJournal.class, DeliveryRules.class, MessageWait.class,
                     AdmissionPolicy.class, HostedRange.class, RangeRules.class))
-            .and(not(belongToAnyOf(HubProcess.class, HubEntity.class)))
+            .and(not(belongToAnyOf(HubProcess.class, HubEntity.class, CurrentChild.class)))
             .as("pure classes");
     }
 

@@ -54,6 +54,8 @@ enum Concern {
 
     THREAD_LOCAL((target) -> is(target, "<init>|withInitial|newInstance", ThreadLocal.class, ScopedValue.class),
             "ThreadContext",
+            // The API reads this one, and must not depend on the package runtime.
+            "CurrentChild",
             // These stay on the application's threads, which must not retain a context.
             "OpenReads", "UnitOfWork",
             // Reactor sets this mark around every operator of a transaction.

@@ -805,6 +805,7 @@ public final class ChildTestKit implements AutoCloseable {
      */
     public void loseLease() {
         running().loseLease();
+        this.time.recheck();
     }
 
     /**

@@ -134,6 +134,24 @@ record TimedContext(ChildContext<@Nullable Object> real, @Nullable ManualTime ti
     }
 
     @Override
+    public <T> T self(Class<T> listener) {
+        return this.real.self(listener);
+    }
+
+    @Override
+    public void awaitStop() throws InterruptedException {
+        try {
+            if (this.time != null) {
+                this.time.await(() -> !isActive());
+            }
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+        this.real.awaitStop();
+    }
+
+    @Override
     public void heartbeat() {
         this.heartbeats.incrementAndGet();
     }

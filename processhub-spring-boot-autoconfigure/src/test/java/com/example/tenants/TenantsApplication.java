@@ -2,7 +2,7 @@ package com.example.tenants;
 
 import java.net.URI;
 
-import com.example.tenants.TenantConnection.Args;
+import com.example.tenants.EventClient.Account;
 import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.ChildSpecCustomizer;
@@ -27,21 +27,21 @@ public class TenantsApplication {
         return () -> database.sql("select id, url, paused, replicas from tenant")
             .query(Tenant.class)
             .stream()
-            .map((tenant) -> ChildSpec.of(tenant.id(), TenantConnection.class, new Args(tenant.url(), null))
+            .map((tenant) -> ChildSpec.of(tenant.id(), TenantConnection.class, new Account(tenant.url(), null))
                 .paused(tenant.paused())
                 .replicas(tenant.replicas()));
     }
 
     @Bean
     ChildSpecCustomizer passwords(JdbcClient database) {
-        return ChildSpecCustomizer.forArgs(Args.class, (spec, args) -> {
+        return ChildSpecCustomizer.forArgs(Account.class, (spec, args) -> {
             var query = database.sql("select password from tenant where id = ?").param(spec.key().value());
-            return new Args(args.url(), query.query(String.class).single());
+            return new Account(args.url(), query.query(String.class).single());
         });
     }
 
     @Bean
-    TenantConnection.Handler handler(JdbcClient database) {
+    EventStore events(JdbcClient database) {
         return (tenant, event) -> database.sql("insert into event values (?, ?)").params(tenant, event).update();
     }
 

@@ -9,6 +9,7 @@ import io.processhub.internal.schedule.ScheduleChild;
 import io.processhub.internal.store.jdbc.reserve.HikariReserves;
 import io.processhub.internal.transaction.TransactionManagerObserver;
 import io.processhub.internal.type.ChildEventListeners;
+import io.processhub.internal.type.ChildInjectionGuard;
 import io.processhub.internal.type.ChildScheduling;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -26,7 +27,8 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(ProcessHubProperties.class)
 @Import({ HazelcastConfiguration.Completion.class, HazelcastConfiguration.class, DisposableDatabase.Detector.class,
         HubRegistrar.class, HubBeans.Application.class, ChildrenLifecycle.class, ShutdownOrder.class,
-        HubReadiness.class, ChildEventListeners.class, ChildScheduling.class, HubSchedules.class, ScheduleChild.class })
+        HubReadiness.class, ChildInjectionGuard.class, ChildEventListeners.class, ChildScheduling.class,
+        HubSchedules.class, ScheduleChild.class })
 public class HubConfiguration {
 
     @Bean

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
+import io.processhub.internal.CurrentChild;
 import io.processhub.internal.mailbox.ChildObserver;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
@@ -51,6 +52,9 @@ public record CallerContext(ChildObserver observer, boolean authenticates,
     @Override
     public @Nullable ObservedCall send(String hubId, ChildKey key, String method) {
         Map<String, String> log = MDC.getCopyOfContextMap();
+        if (log != null) {
+            log.remove(CurrentChild.MDC_KEY);
+        }
         Map<Object, Object> objects = CONTEXT_PROPAGATION_PRESENT ? PropagatedValues.capture() : Map.of();
         ObservedCall observed = this.observer.send(hubId, key, method);
         if ((log == null || log.isEmpty()) && objects.isEmpty() && !this.authenticates) {

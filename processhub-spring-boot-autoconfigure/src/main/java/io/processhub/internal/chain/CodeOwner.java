@@ -1,5 +1,6 @@
 package io.processhub.internal.chain;
 
+import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.runtime.ThreadContext;
@@ -12,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param identity the value for {@link Step#IDENTITY}
  * @param transactions the value for {@link Step#TRANSACTION_OWNER}, or {@code null} if
  * the hub has no database
+ * @param context the value for {@link Step#CURRENT_CHILD}
  */
 public record CodeOwner(ChildKey key, String type, ExecutionMonitor monitor, ThreadContext.@Nullable Identity identity,
-        ThreadContext.@Nullable Owner transactions) {
+        ThreadContext.@Nullable Owner transactions, @Nullable ChildContext<?> context) {
 
 }

@@ -17,6 +17,9 @@ public enum Kind {
      */
     CALL(inMailbox(Step.COMMIT)),
 
+    /** A client's callback through {@code ChildContext.self}. */
+    CALLBACK(inMailbox(Step.COMMIT)),
+
     /** One attempt to execute a stored message. */
     MESSAGE(inMailbox(Step.COMMIT, Step.TIMEOUT, Step.CONNECTION_BUDGET)),
 
@@ -38,7 +41,8 @@ public enum Kind {
      * A child's main thread, with its {@code run} method. The steps last until the thread
      * ends, and their exit actions never run.
      */
-    RUN(List.of(Step.TRANSACTION_OWNER, Step.IDENTITY, Step.CONNECTION_RESERVE, Step.CARRIER_PROGRESS)),
+    RUN(List.of(Step.TRANSACTION_OWNER, Step.IDENTITY, Step.CURRENT_CHILD, Step.CONNECTION_RESERVE,
+            Step.CARRIER_PROGRESS)),
 
     /** The creation of a bean, or a callback of its start or end. Within {@link #RUN}. */
     LIFECYCLE(List.of(Step.HANG_DETECTION)),
@@ -59,16 +63,16 @@ public enum Kind {
      * A call of {@code onRole}, or a promotion with its {@code importState}. Only the
      * first {@code onRole} is within {@link #RUN}.
      */
-    ROLE_CHANGE(List.of(Step.TRANSACTION_OWNER, Step.HANG_DETECTION)),
+    ROLE_CHANGE(List.of(Step.TRANSACTION_OWNER, Step.CURRENT_CHILD, Step.HANG_DETECTION)),
 
     /** The wait for {@code readyToMove}. */
-    MOVE_CHECK(List.of(Step.TRANSACTION_OWNER)),
+    MOVE_CHECK(List.of(Step.TRANSACTION_OWNER, Step.CURRENT_CHILD)),
 
     /**
      * The creation of a bean before its child moves to this member, or its destruction if
      * it is not used.
      */
-    PREWARMING(List.of(Step.TRANSACTION_OWNER, Step.HANG_DETECTION)),
+    PREWARMING(List.of(Step.TRANSACTION_OWNER, Step.CURRENT_CHILD, Step.HANG_DETECTION)),
 
     /**
      * A poll of a {@code ChildSource}, which has no {@link CodeOwner}. The thread that
@@ -87,7 +91,8 @@ public enum Kind {
     private static List<Step> inMailbox(Step... more) {
         return Stream
             .concat(Stream.of(Step.RUNNING_WORK, Step.TRANSACTION_OWNER, Step.IDENTITY, Step.CONNECTION_RESERVE,
-                    Step.CARRIER_PROGRESS, Step.READINESS, Step.HANG_DETECTION, Step.OBSERVATION), Stream.of(more))
+                    Step.CARRIER_PROGRESS, Step.READINESS, Step.HANG_DETECTION, Step.OBSERVATION, Step.CURRENT_CHILD),
+                    Stream.of(more))
             .toList();
     }
 

@@ -2,6 +2,7 @@ package io.processhub.internal.chain;
 
 import java.util.function.Consumer;
 
+import io.processhub.internal.CurrentChild;
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
 import io.processhub.internal.runtime.ThreadContext;
 
@@ -50,6 +51,9 @@ public enum Step {
      * span.
      */
     OBSERVATION(Execution::observe),
+
+    /** Sets {@code ChildContext.current()}, and adds the child to the sender's MDC. */
+    CURRENT_CHILD((execution) -> CurrentChild.set(execution.owner().key(), execution.owner().context())),
 
     /**
      * Begins the unit of work, unless an idempotency key or a withdrawn message makes the

@@ -32,6 +32,7 @@ import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.transaction.TransactionalState;
 import io.processhub.internal.type.ChildTypes;
+import io.processhub.internal.type.EarlyContext;
 import io.processhub.internal.type.InjectedState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -297,7 +298,7 @@ public final class ActingClaim {
 
     private void promote(Claim claim) {
         CodeOwner owner = new CodeOwner(this.spec.key(), this.spec.type(), this.host.monitor(), null,
-                transactionOwner());
+                transactionOwner(), new EarlyContext(this.spec, null, null));
         try (Execution _ = new Execution(Kind.ROLE_CHANGE, owner, "its promotion to the active replica").begin()) {
             synchronized (this.lock) {
                 if (isOpen()) {

@@ -25,6 +25,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogText;
 import io.processhub.internal.mailbox.CallResult;
+import io.processhub.internal.mailbox.Callbacks;
 import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.ChildObserver;
@@ -115,8 +116,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     /** Whether the customizers have returned, which starts the heartbeat timer. */
     private volatile boolean customized;
 
-    /** Whether the child has to end because it has sent no heartbeat in time. */
-    private volatile boolean silent;
+    /** Why the child has to end, if it has missed a heartbeat or a callback. */
+    private volatile ExitReason.@Nullable Failed failure;
+
+    private @Nullable Callbacks callbacks;
 
     /** Created on first use, so that it costs a running child no memory. */
     private volatile @Nullable EntityRetirement retirement;
@@ -231,7 +234,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     /** Enter the chain for code that does not pass through the mailbox. */
     Execution enter(Kind kind, String operation) {
-        return new Execution(kind, new CodeOwner(key(), type(), this.host.monitor(), this.main, transactionOwner()),
+        return new Execution(kind,
+                new CodeOwner(key(), type(), this.host.monitor(), this.main, transactionOwner(), this.context),
                 operation)
             .begin();
     }
@@ -363,7 +367,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     /** Count the time since the last check, unless the child could not work in it. */
     void checkHeartbeat(long nanos) {
-        if (this.heartbeats != null && !this.silent && hasActiveRole() && this.customized
+        if (this.heartbeats != null && !hasFailed() && hasActiveRole() && this.customized
                 && !StoreWait.isWaiting(thread()) && this.executionState.phase() == ExecutionState.Phase.RUNNING
                 && !this.executionState.mayBeFenced() && !this.work.holdsSections() && !this.acting.loader().isLoading()
                 && this.heartbeats.advance(nanos, () -> reportHeartbeats(true))) {
@@ -373,12 +377,43 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     /** Let the child fail because it has sent no heartbeat in time. */
     public void timeOut() {
-        this.silent = true;
+        this.failure = new ExitReason.Failed(SILENT);
         String stack = stack();
         if (this.host.monitor().failures().isFirst(key(), type(), "sent no heartbeat in time", stack, SILENT)) {
             log.warn("Child {} is interrupted and counts as failed: {}\n" + stack, key(), SILENT);
         }
         restart();
+    }
+
+    /** Return whether the child has failed outside its main thread. */
+    public boolean hasFailed() {
+        return this.failure != null;
+    }
+
+    private synchronized Callbacks callbacks(ChildTypes.Instance instance) {
+        if (this.callbacks == null) {
+            this.callbacks = new Callbacks(this, this.mailbox, instance.bean(), ChildMethods.of(instance.type()),
+                    this.context.spec().shutdown(), this::callbackFailed);
+        }
+        return this.callbacks;
+    }
+
+    private void callbackFailed(Throwable cause) {
+        if (!hasFailed() && !this.executionState.hasToEnd() && !this.host.member().shutdownFlag().isShuttingDown()) {
+            this.failure = failed(cause);
+        }
+        this.mailbox.close();
+        restart();
+    }
+
+    /** A {@code run} method connects again, so its earlier proxies stay closed. */
+    private void resumeCallbacks() {
+        Callbacks continued;
+        synchronized (this) {
+            this.callbacks = (this.initialized != null && !this.initialized.hasRun()) ? this.callbacks : null;
+            continued = this.callbacks;
+        }
+        Optional.ofNullable(continued).ifPresent((kept) -> kept.resume(this.mailbox));
     }
 
     private void activate() {
@@ -510,6 +545,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return this.acting;
     }
 
+    @Override
     public IncarnationContext context() {
         return this.context;
     }
@@ -742,6 +778,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.lifecycleNotifier.resumed();
         Optional.ofNullable(this.heartbeats).ifPresent(HeartbeatTimer::restart);
         this.mailbox = newMailbox();
+        resumeCallbacks();
         if (notified) {
             this.roles.resumeWork();
         }
@@ -764,8 +801,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     private ExitReason reason(@Nullable Throwable thrown) {
-        if (this.silent) {
-            return new ExitReason.Failed(SILENT);
+        if (this.failure != null) {
+            return this.failure;
         }
         if (this.executionState.hasToEnd()) {
             return new ExitReason.Stopped();
@@ -785,9 +822,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         try {
             PrewarmedBeans.PreparedBean bean = this.prewarmedBeans.takeOrBuild(this.start.spec(),
                     () -> this.customized = true);
-            this.context.built(bean.spec(), bean.instance());
+            ChildTypes.Instance instance = bean.instance();
+            this.context.built(bean.spec(), instance, () -> callbacks(instance));
             this.lifecycleNotifier.started(null);
-            return bean.instance();
+            return instance;
         }
         catch (Throwable ex) {
             this.lifecycleNotifier.started(ex);

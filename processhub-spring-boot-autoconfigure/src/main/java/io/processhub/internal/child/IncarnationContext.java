@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
@@ -18,6 +19,7 @@ import io.processhub.MemberId;
 import io.processhub.ReceivedMessage;
 import io.processhub.Role;
 import io.processhub.internal.handover.HandoverBinding;
+import io.processhub.internal.mailbox.Callbacks;
 import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.RunningWork;
 import io.processhub.internal.progress.ProgressBoard;
@@ -25,6 +27,8 @@ import io.processhub.internal.progress.WorkHandle;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.Assert;
 
 /**
  * The {@link ChildContext} of one incarnation. This class is thread-safe, because calls
@@ -65,6 +69,8 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     private @Nullable Object args;
 
+    private @Nullable Supplier<Callbacks> callbacks;
+
     /**
      * Create the context of an incarnation whose bean has not been created yet.
      * @param onUse called each time the child checks whether it is active, saves a
@@ -90,7 +96,8 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
      * Set the customized spec and the decoded arguments. Called on the child's thread
      * before the bean receives this context.
      */
-    void built(ChildSpec customized, ChildTypes.Instance instance) {
+    void built(ChildSpec customized, ChildTypes.Instance instance, Supplier<Callbacks> callbacks) {
+        this.callbacks = callbacks;
         this.args = instance.args();
         this.hasAlarms = instance.bean() instanceof AlarmListener;
         this.hasHandover = instance.bean() instanceof Handover<?>;
@@ -156,6 +163,13 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
         if (this.claim.role() != Role.ACTIVE) {
             TimeUnit.SECONDS.timedWait(this, 1);
         }
+    }
+
+    @Override
+    public <T> T self(Class<T> listener) {
+        Assert.state(this.callbacks != null, "self() is not available while the child's bean is being created");
+        this.onUse.run();
+        return this.callbacks.get().proxy(listener);
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
+import io.processhub.internal.type.EarlyContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -84,7 +85,8 @@ public final class PrewarmedBeans {
         // The child has no claim yet, so its transactions may last as long as this
         // member.
         CodeOwner owner = new CodeOwner(spec.key(), spec.type(), this.monitor, null,
-                (database != null) ? new TransactionOwner(database, () -> !this.closed, () -> null) : null);
+                (database != null) ? new TransactionOwner(database, () -> !this.closed, () -> null) : null,
+                new EarlyContext(spec, null, null));
         Preparation preparation = new Preparation(spec, owner, new CompletableFuture<>());
         discard(this.preparations.put(spec.key(), preparation));
         Threads.virtual("processhub-prepare-" + LogText.inLine(spec.key())).start(() -> build(preparation));

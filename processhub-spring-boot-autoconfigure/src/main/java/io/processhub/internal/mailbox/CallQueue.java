@@ -124,6 +124,10 @@ final class CallQueue {
         return null;
     }
 
+    @Nullable MailboxWork firstCallback() {
+        return this.entries.stream().map(Entry::call).filter(Callback.class::isInstance).findFirst().orElse(null);
+    }
+
     void removeFirst() {
         release(this.entries.remove());
     }

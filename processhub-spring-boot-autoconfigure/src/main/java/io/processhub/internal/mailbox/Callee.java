@@ -83,11 +83,12 @@ public final class Callee {
     /** Run work through the chain on the current thread, and report its result. */
     void execute(MailboxWork work, ChildIdentity identity, RunningWork.Piece piece) {
         CodeOwner child = new CodeOwner(work.key(), this.owner.gate().child().child().type(), identity.monitor(),
-                identity, this.owner.transactionOwner());
+                identity, this.owner.transactionOwner(), this.owner.context());
         identity.swapWork(piece.handle());
         switch (work) {
             case IncomingCall call -> new CallExecution(call, this, child, piece).run();
             case MessageAttempt attempt -> new MessageExecution(attempt, this, child, piece).run();
+            case Callback callback -> new CallbackExecution(callback, this, child, piece).run();
             case LocalTask task -> new TaskExecution(task, this, child, piece).run();
         }
     }

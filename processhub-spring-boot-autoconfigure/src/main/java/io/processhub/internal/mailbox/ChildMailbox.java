@@ -68,6 +68,9 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     /** The call target, or {@code null} until the bean has been created. */
     private @Nullable Callee callee;
 
+    /** Whether only callbacks may run, because the bean is still being activated. */
+    private boolean activating;
+
     private boolean closed;
 
     /** Whether a call or a message has been queued. */
@@ -109,6 +112,9 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
                     rejections.add(() -> call.fail(Reason.OVERLOADED, rejection));
                 }
             }
+            if (this.activating) {
+                startQueuedCalls();
+            }
         }
         rejections.forEach(Runnable::run);
         return true;
@@ -132,7 +138,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      * @return the reason for rejecting the call, or {@code null} if it was accepted
      */
     private @Nullable String accept(MailboxWork call) {
-        Callee opened = this.callee;
+        Callee opened = this.activating ? null : this.callee;
         if (opened != null && opened.isConcurrent()) {
             // Count a concurrent call against the queue limits although it is not queued,
             // because its arguments occupy memory while it runs.
@@ -222,7 +228,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      * still initializing or is stopping.
      */
     synchronized boolean waitsForMainThread() {
-        return this.callee == null || this.closed;
+        return this.callee == null || this.activating || this.closed;
     }
 
     /**
@@ -235,8 +241,17 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     /** Start executing calls on the given bean. */
     public synchronized void open(Object bean, ChildMethods methods) {
-        this.callee = new Callee(bean, methods, this.owner, this);
+        openForCallbacks(bean, methods);
+        this.activating = false;
         startQueuedCalls();
+    }
+
+    /** Let callbacks overtake the calls, because the activation may wait for one. */
+    synchronized void openForCallbacks(Object bean, ChildMethods methods) {
+        if (this.callee == null) {
+            this.callee = new Callee(bean, methods, this.owner, this);
+            this.activating = true;
+        }
     }
 
     /**
@@ -268,11 +283,16 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     synchronized void startQueuedCalls() {
         Callee opened = this.callee;
         while (opened != null && !this.closed && (opened.isConcurrent() || isFree())) {
-            MailboxWork call = this.waiting.peek();
+            MailboxWork call = this.activating ? this.waiting.firstCallback() : this.waiting.peek();
             if (call == null || !tryStart(call, opened, 0)) {
                 return;
             }
-            this.waiting.removeFirst();
+            if (this.activating) {
+                this.waiting.remove((other) -> other == call);
+            }
+            else {
+                this.waiting.removeFirst();
+            }
         }
     }
 
@@ -385,7 +405,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     }
 
     private boolean hasOpenCalls() {
-        return !this.waiting.isEmpty() || this.callee == null || this.callee.hasPromises()
+        return !this.waiting.isEmpty() || this.callee == null || this.activating || this.callee.hasPromises()
                 || this.owner.work().continues(this.main.key());
     }
 
@@ -446,6 +466,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             switch (work) {
                 case IncomingCall call -> calls.add(call);
                 case MessageAttempt attempt -> attempt.end(MessageAttempt.Verdict.INTERRUPTED, "the child is ending");
+                case Callback callback -> callback.reject("the instance is stopping");
                 case LocalTask task -> task.drop();
             }
         }

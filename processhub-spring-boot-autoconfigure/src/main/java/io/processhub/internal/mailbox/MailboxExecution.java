@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Runs one piece of a mailbox's work through the chain, on a thread of its own. */
-abstract sealed class MailboxExecution extends Execution permits InvocationExecution, TaskExecution {
+abstract sealed class MailboxExecution extends Execution permits InvocationExecution, CallbackExecution, TaskExecution {
 
     private static final Logger log = EscapingLogger.of(ChildMailbox.class);
 

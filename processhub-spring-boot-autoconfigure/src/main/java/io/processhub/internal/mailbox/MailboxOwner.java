@@ -2,6 +2,7 @@ package io.processhub.internal.mailbox;
 
 import java.util.List;
 
+import io.processhub.ChildContext;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.transaction.TransactionOwner;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,8 @@ public interface MailboxOwner {
     ChildObserver.@Nullable EndCallback observe(MailboxWork work);
 
     ReplyGate gate();
+
+    ChildContext<?> context();
 
     RunningWork work();
 

@@ -9,10 +9,10 @@ import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work that a {@link ChildMailbox} queues and executes: a call, a stored message, or a
- * task of the child's own member.
+ * Work that a {@link ChildMailbox} queues and executes: a call, a stored message, a
+ * client's callback, or a task of the child's own member.
  */
-public sealed interface MailboxWork permits Invocation, LocalTask {
+public sealed interface MailboxWork permits Invocation, Callback, LocalTask {
 
     ChildKey key();
 

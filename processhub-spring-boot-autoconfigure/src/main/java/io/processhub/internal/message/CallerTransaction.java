@@ -1,10 +1,13 @@
 package io.processhub.internal.message;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.processhub.ChildStateException;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.MessageChange;
@@ -25,13 +28,22 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Writes messages in a Spring transaction that is not part of a child's call. Used by
  * that transaction's thread.
  */
-final class CallerTransaction implements TransactionSynchronization {
+final class CallerTransaction implements TransactionSynchronization, TransactionParticipant.EarlierMessages {
 
     /**
      * The number of receivers and lanes to announce after the commit. Polling finds any
      * others.
      */
     private static final Size MAX_NOTIFIED = Size.of("CallerTransaction.MAX_NOTIFIED", 1000);
+
+    private static final long MAX_RETAINED_BYTES = 4 << 20;
+
+    /** The changes so far, unless they are too large, for {@link #sendAs}. */
+    private final List<MessageChange> retained = new ArrayList<>();
+
+    private final Map<Object, Integer> savepoints = new IdentityHashMap<>(0);
+
+    private long bytes;
 
     /** When the first message for each addressee became ready. */
     private final Map<MessageCommits.Addressee, Long> notices = new LinkedHashMap<>();
@@ -65,6 +77,10 @@ final class CallerTransaction implements TransactionSynchronization {
                     .attribute(commits, CallerTransaction.class, () -> join(commits, connections))
                 : join(commits, connections);
         transaction.shared.add(change);
+        transaction.bytes += MessageChange.sizeOf(List.of(change));
+        if (transaction.bytes <= MAX_RETAINED_BYTES) {
+            transaction.retained.add(change);
+        }
         transaction.late = !ThreadTransactions.isTracked();
         transaction.withdrawals.addFor(change);
         if (change instanceof MessageChange.Send(StoredMessage message) && message.dueAt() <= message.sentAt()
@@ -116,6 +132,37 @@ final class CallerTransaction implements TransactionSynchronization {
         }
         throw new ProcessHubException("The message cannot be part of the current Spring transaction, because "
                 + (readOnly ? "that transaction is read-only" : TransactionParticipant.OTHER_DATABASE) + ".");
+    }
+
+    @Override
+    public void savepoint(Object savepoint) {
+        this.savepoints.put(savepoint, this.retained.size());
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+        this.retained.subList(this.savepoints.getOrDefault(savepoint, 0), this.retained.size()).clear();
+    }
+
+    /** New rows follow whatever the child has sent before this transaction locked it. */
+    @Override
+    public void sendAs(UnitOfWork unit) {
+        if (this.bytes > MAX_RETAINED_BYTES) {
+            throw new ChildStateException(unit.child().key(),
+                    "was first used after the transaction had sent over 4 MB of messages. Use it before sending.",
+                    null);
+        }
+        unit.lock();
+        String sender = MessageSender.senderKey(unit.child()).value();
+        for (MessageChange change : this.retained) {
+            if (change instanceof MessageChange.Send(StoredMessage message)) {
+                this.shared.add(new MessageChange.Cancel(message.slot()));
+                this.shared.add(new MessageChange.Send(message.from(sender)));
+            }
+            else {
+                this.shared.add(change);
+            }
+        }
     }
 
     @Override

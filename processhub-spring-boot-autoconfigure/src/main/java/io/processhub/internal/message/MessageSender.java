@@ -48,10 +48,7 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
         EventLoops.warnIfBlocked(ProcessHubOperations.class, "send");
         MessageStore store = this.commits.requireDatabase().messages();
         StateBinding child = UnitOfWork.currentChild();
-        // A row distinguishes the starts of a child, so that a stop deletes only the
-        // timers of its own start.
-        StateRow row = (child != null) ? child.row() : null;
-        ChildKey running = (row != null) ? row.key() : (child != null) ? child.key() : ChildIdentity.currentKey();
+        ChildKey running = (child != null) ? senderKey(child) : ChildIdentity.currentKey();
         String sender = (running != null) ? running.value() : THREAD_PREFIX + Thread.currentThread().threadId()
                 + ((message.group() != null) ? "/" + Lane.groupKey(message.group()) : "");
         StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
@@ -64,6 +61,13 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
                 stored.dueAt() <= stored.sentAt() && !stored.receiver().equals(ChildIdentity.currentKey()), () -> add(
                         new MessageChange.Send(this.commits.assignLane(stored, message.group(), message.priority()))));
         return stored.id();
+    }
+
+    /**
+     * A row distinguishes the starts of a child, so a stop deletes only its own timers.
+     */
+    static ChildKey senderKey(StateBinding child) {
+        return (child.row() instanceof StateRow row) ? row.key() : child.key();
     }
 
     public void cancel(ChildKey receiver, String name, boolean interrupt) {

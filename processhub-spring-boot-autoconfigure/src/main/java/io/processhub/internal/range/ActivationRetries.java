@@ -10,9 +10,9 @@ import io.processhub.ChildKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a remembered entity is activated again after a failed activation, because
- * no call may come to do so. It gives up when the entity would have become idle. This
- * class reads no clock, and is not thread-safe.
+ * Decides when a remembered entity is activated again after a failed activation or
+ * callback, because no call may come to do so. It gives up when the entity would have
+ * become idle. This class reads no clock, and is not thread-safe.
  */
 final class ActivationRetries {
 
@@ -22,15 +22,21 @@ final class ActivationRetries {
 
     private final Map<ChildKey, Retry> retries = new HashMap<>();
 
-    private record Retry(@Nullable Instant firstFailure, Instant due) {
+    private record Retry(@Nullable Instant firstFailure, Instant due, Instant stableAt) {
 
-        static final Retry NONE = new Retry(null, Instant.MIN);
+        static final Retry NONE = new Retry(null, Instant.MIN, Instant.MAX);
 
     }
 
     /** Record that an entity continues the work of an earlier instance. */
     void continues(ChildKey entity) {
         this.retries.putIfAbsent(entity, Retry.NONE);
+    }
+
+    /** Record that an instance is running, so that a failed callback restarts it. */
+    void activated(ChildKey entity, Instant now) {
+        Retry last = this.retries.getOrDefault(entity, Retry.NONE);
+        this.retries.put(entity, new Retry(last.firstFailure(), last.due(), now.plus(MAX_DELAY)));
     }
 
     /**
@@ -41,13 +47,15 @@ final class ActivationRetries {
         if (last == null || !failed) {
             return false;
         }
-        Instant first = Objects.requireNonNullElse(last.firstFailure(), now);
+        Instant first = now.isAfter(last.stableAt()) ? now : Objects.requireNonNullElse(last.firstFailure(), now);
         Duration failing = Duration.between(first, now);
         if (failing.compareTo(idleTimeout) >= 0) {
             return false;
         }
-        this.retries.put(entity, new Retry(first,
-                now.plusMillis(Math.clamp(failing.toMillis(), MIN_DELAY.toMillis(), MAX_DELAY.toMillis()))));
+        this.retries.put(entity,
+                new Retry(first,
+                        now.plusMillis(Math.clamp(failing.toMillis(), MIN_DELAY.toMillis(), MAX_DELAY.toMillis())),
+                        Instant.MAX));
         return true;
     }
 

@@ -367,6 +367,9 @@ final class RangeInstance {
         else if (!(signal instanceof CoordinatorInput.ChildUp)) {
             post(false, () -> this.range.on(signal, now()));
         }
+        else if (this.remembered != null) {
+            post(false, () -> this.retries.activated(((CoordinatorInput.ChildUp) signal).key(), now()));
+        }
     }
 
     private void exited(CoordinatorInput.ChildExited exited) {

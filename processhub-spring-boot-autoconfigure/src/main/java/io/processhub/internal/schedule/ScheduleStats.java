@@ -129,7 +129,7 @@ public final class ScheduleStats {
     }
 
     CodeOwner codeOwner() {
-        return new CodeOwner(key(), key().value(), this.hub.monitor(), null, null);
+        return new CodeOwner(key(), key().value(), this.hub.monitor(), null, null, null);
     }
 
     /** Count an exception of a run, and return whether it should be logged in full. */

@@ -90,6 +90,11 @@ public record StoredMessage(String slot, String id, String sender, Invocation ca
                 this.sentAt, this.dueAt, this.status, this.attempts, this.error, assigned, this.retryAt, this.note);
     }
 
+    public StoredMessage from(String other) {
+        return new StoredMessage(this.slot, this.id, other, this.call, this.compensation, this.context, this.sentAt,
+                this.dueAt, this.status, this.attempts, this.error, this.lane, this.retryAt, this.note);
+    }
+
     public StoredMessage withoutCompensation() {
         return new StoredMessage(this.slot, this.id, this.sender, this.call, null, this.context, this.sentAt,
                 this.dueAt, this.status, this.attempts, this.error, this.lane, this.retryAt, this.note);

@@ -186,7 +186,7 @@ public final class StandaloneChildRunner {
                     Threads.virtual("processhub-test-resume").start(() -> onMoveRejected(rejected.reason()));
                 case CoordinatorInput.ClaimSuperseded _ -> stopLater();
                 // A child with a run method must detect the expired lease itself.
-                case CoordinatorInput.ChildFenced _ when !hasRun() -> stopLater();
+                case CoordinatorInput.ChildFenced _ when !hasRun() || this.incarnation.hasFailed() -> stopLater();
                 default -> {
                 }
             }
@@ -507,7 +507,6 @@ public final class StandaloneChildRunner {
 
     public void timeOut() {
         run().incarnation.timeOut();
-        run().stopLater();
     }
 
     /** Expire the child's lease without interrupting the child. */

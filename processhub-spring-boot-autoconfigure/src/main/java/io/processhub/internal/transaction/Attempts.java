@@ -1,5 +1,6 @@
 package io.processhub.internal.transaction;
 
+import java.lang.ScopedValue.CallableOp;
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -37,6 +38,11 @@ public final class Attempts {
                 && shared.getUserAttribute(Attempts.class.getName()) instanceof Attempts origin) {
             origin.moved = true;
         }
+        UnitOfWork current = UnitOfWork.current();
+        if (current != null && current.attempts().including) {
+            // Spring would commit a callback's own transaction after a checked exception.
+            return current.attempts().include(invocation::proceed);
+        }
         return (unit != null) ? unit.attempts().attempt(unit, invocation) : invocation.proceed();
     };
 
@@ -56,6 +62,10 @@ public final class Attempts {
     private @Nullable Method last;
 
     private @Nullable Throwable lastFailure;
+
+    private boolean including;
+
+    private @Nullable Throwable failedCallback;
 
     /** Observe the attempts of a bean's methods, if the bean is a proxy. */
     public static void observe(Object bean) {
@@ -78,7 +88,27 @@ public final class Attempts {
      */
     private static @Nullable UnitOfWork enteringUnit() {
         UnitOfWork unit = UnitOfWork.current();
-        return (unit != null && unit.isCall() && !unit.attempts().running) ? unit : null;
+        return (unit != null && unit.isCall() && !unit.attempts().running && !unit.attempts().including) ? unit : null;
+    }
+
+    /** Run a client's callback within this work, which cannot commit if that throws. */
+    public @Nullable Object include(CallableOp<@Nullable Object, Throwable> callback) throws Throwable {
+        boolean before = this.including;
+        this.including = true;
+        try {
+            return callback.call();
+        }
+        catch (Throwable ex) {
+            this.failedCallback = ex;
+            throw ex;
+        }
+        finally {
+            this.including = before;
+        }
+    }
+
+    @Nullable Throwable failedCallback() {
+        return this.failedCallback;
     }
 
     /** Serialize the method's result within the method's own transaction. */

@@ -131,11 +131,9 @@ final class OpenReads {
     synchronized boolean mayReplace(long revision) {
         Read last = this.lastRead.get();
         if (last == null && continuedHere().isEmpty() && !UnitOfWork.isMainThreadOf(this.state)) {
-            this.state.child()
-                .checkpoints()
-                .warnOnce(this.state.child().type(),
-                        "Child {} replaces its state on a thread that has not read it, so the hub cannot check that the new value is based on the current one. Use State.update.",
-                        this.state.key());
+            throw new ChildStateException(this.state.key(),
+                    "cannot be replaced on a thread that has not read it, because the new value may be based on an outdated one. Use State.update, or give the client a proxy from ChildContext.self.",
+                    null);
         }
         // A value that was changed in place is presumably what the thread is now writing.
         continuedHere().forEach((call) -> call.values.removeIf(this::isModified));

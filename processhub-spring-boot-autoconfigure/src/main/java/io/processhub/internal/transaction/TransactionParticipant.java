@@ -240,6 +240,13 @@ public final class TransactionParticipant implements TransactionSynchronization 
             if (this.connection != null && shared == null) {
                 this.unit.transaction().restrict(OTHER_DATABASE);
             }
+            if (this.ownsUnit && this.unit.hasState()) {
+                TransactionSynchronizationManager.getSynchronizations().forEach((other) -> {
+                    if (other instanceof EarlierMessages messages) {
+                        messages.sendAs(this.unit);
+                    }
+                });
+            }
             this.written = this.unit.writeIn(shared);
         }
         catch (TransientDataAccessException ex) {
@@ -266,6 +273,14 @@ public final class TransactionParticipant implements TransactionSynchronization 
         // The application's callbacks must see the outcome, but an unobserved transaction
         // is written after them.
         return (this.execution != null) ? HIGHEST_PRECEDENCE : LOWEST_PRECEDENCE;
+    }
+
+    /** The messages that a transaction has sent before it used a child's state. */
+    public interface EarlierMessages {
+
+        /** Make the unit's child their sender, directly before the commit. */
+        void sendAs(UnitOfWork unit);
+
     }
 
     private void end(boolean committed) {

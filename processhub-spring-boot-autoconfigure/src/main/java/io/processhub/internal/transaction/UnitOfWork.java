@@ -404,6 +404,9 @@ public class UnitOfWork {
      * @throws ChildStateException if they cannot be stored
      */
     public final void flush() {
+        if (this.attempts.failedCallback() instanceof Throwable cause) {
+            throw new ChildStateException(this.child.key(), "a callback within this work has failed", cause);
+        }
         if (this.child instanceof TransactionalState state && !this.detachedValues.isEmpty()
                 && this.detachedValues.stream().anyMatch((read) -> state.reads().isModified(read))) {
             throw new ChildStateException(state.key(),

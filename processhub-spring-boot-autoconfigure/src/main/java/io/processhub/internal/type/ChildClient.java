@@ -189,7 +189,7 @@ public final class ChildClient implements InvocationHandler {
             throws Throwable {
         @Nullable Object[] args = (arguments != null) ? arguments : new Object[0];
         if (method.getDeclaringClass() == Object.class) {
-            return invokeObjectMethod(proxy, method, args);
+            return invokeObjectMethod(proxy, method, args, this.api.getSimpleName(), this.key);
         }
         Target target = this.targets.get(method);
         if (target == null && !method.isDefault()) {
@@ -266,7 +266,7 @@ public final class ChildClient implements InvocationHandler {
     }
 
     /** Run a default implementation locally, even if its interface is not public. */
-    private static @Nullable Object runDefaultLocally(Object proxy, Method method, @Nullable Object[] args)
+    public static @Nullable Object runDefaultLocally(Object proxy, Method method, @Nullable Object[] args)
             throws Throwable {
         Class<?> api = method.getDeclaringClass();
         if (Modifier.isPublic(api.getModifiers())) {
@@ -312,11 +312,12 @@ public final class ChildClient implements InvocationHandler {
         }
     }
 
-    private @Nullable Object invokeObjectMethod(Object proxy, Method method, @Nullable Object[] args) {
+    public static Object invokeObjectMethod(Object proxy, Method method, @Nullable Object[] args, String name,
+            ChildKey key) {
         return switch (method.getName()) {
             case "equals" -> proxy == args[0];
             case "hashCode" -> System.identityHashCode(proxy);
-            default -> this.api.getSimpleName() + " of child '" + this.key + "'";
+            default -> name + " of child '" + key + "'";
         };
     }
 

@@ -15,17 +15,18 @@ import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.Order;
 
 /**
- * Explains why a bean cannot receive a {@link State} or {@link ChildContext}. Runs before
- * Spring Boot's analyzer, which would suggest defining a bean of that type.
+ * Explains why a bean cannot receive a child type, {@link State} or {@link ChildContext}.
+ * Runs before Spring Boot's analyzer, which would suggest defining a bean of that type.
  */
 @Order(0)
 final class ChildInjectionFailureAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefinitionException> {
 
     /** The remedy for a bean that injects a child type. */
-    static final String CALL_THROUGH_HUB = "Inject ProcessHubTemplate, and call an entity through"
+    private static final String CALL_THROUGH_HUB = "Inject ProcessHubTemplate, and call an entity through"
             + " hub.entity(Api.class, id) or another child through hub.client(Api.class, id).";
 
     private final ConfigurableListableBeanFactory beans;
@@ -38,10 +39,19 @@ final class ChildInjectionFailureAnalyzer extends AbstractFailureAnalyzer<NoSuch
     protected @Nullable FailureAnalysis analyze(Throwable rootFailure, NoSuchBeanDefinitionException cause) {
         Class<?> missing = cause.getBeanType();
         List<String> failed = failedBeans(rootFailure);
-        if (missing == null || (missing != State.class && missing != ChildContext.class) || failed.isEmpty()) {
+        ResolvableType wanted = cause.getResolvableType();
+        if (wanted == null || missing == null || failed.isEmpty()) {
             return null;
         }
         String name = failed.getLast();
+        if (missing != State.class && missing != ChildContext.class) {
+            boolean child = cause.getNumberOfBeansFound() == 0
+                    && Stream.of(this.beans.getBeanNamesForType(wanted, true, false))
+                        .anyMatch((bean) -> this.beans.findAnnotationOnBean(bean, HubProcess.class, false) != null);
+            return child
+                    ? requested("Only the hub can create a " + missing.getName() + ", but bean '" + name + "'", cause)
+                    : null;
+        }
         Class<?> type = Objects.requireNonNullElse(this.beans.getType(name, false), Object.class);
         String problem = "Bean '" + name + "' (" + type.getName() + ") needs a " + missing.getSimpleName()
                 + ", which only the hub can provide, but ";
@@ -64,7 +74,11 @@ final class ChildInjectionFailureAnalyzer extends AbstractFailureAnalyzer<NoSuch
                     "Declare the State as a parameter of the constructor or @Bean method.", cause);
         }
         String consumer = (failed.size() > 1) ? "bean '" + failed.get(failed.size() - 2) + "'" : "the application";
-        return new FailureAnalysis(problem + consumer + " requests this entity or child type directly from Spring.",
+        return requested(problem + consumer, cause);
+    }
+
+    private static FailureAnalysis requested(String subject, Throwable cause) {
+        return new FailureAnalysis(subject + " requests this entity or child type directly from Spring.",
                 "Do not inject or look up its class or interface. " + CALL_THROUGH_HUB, cause);
     }
 

@@ -94,7 +94,7 @@ public final class ChildMethods {
      * Return whether the child implements the method itself. Default methods that it does
      * not override run in the caller; see {@link ChildClient}.
      */
-    private boolean isImplementedByChild(Method method) {
+    public boolean isImplementedByChild(Method method) {
         if (Modifier.isStatic(method.getModifiers()) || method.isBridge()) {
             return false;
         }

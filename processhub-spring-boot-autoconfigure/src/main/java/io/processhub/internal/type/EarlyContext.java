@@ -156,6 +156,16 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
         begun().awaitActiveRole();
     }
 
+    @Override
+    public <T> T self(Class<T> listener) {
+        return begun().self(listener);
+    }
+
+    @Override
+    public void awaitStop() throws InterruptedException {
+        begun().awaitStop();
+    }
+
     /** A client that the constructor has opened may call this before the child runs. */
     @Override
     public void heartbeat() {

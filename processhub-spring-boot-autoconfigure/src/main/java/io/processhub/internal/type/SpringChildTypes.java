@@ -218,20 +218,12 @@ public final class SpringChildTypes
             .forEach((type) -> ScopedValue
                 .where(BUILDING, new EarlyContext(ChildSpec.of("none", "none", null), null, type.stateType()))
                 .run(() -> new ChildDependencies(type.beans()).require(type.beanName())));
-        this.types.values().forEach(SpringChildTypes::warnIfInjected);
     }
 
     private static void rejectTransactionalRun(ChildType type, Class<?> beanClass) {
         if (ChildProcess.class.isAssignableFrom(beanClass) && ClassUtils
             .isPresent("org.springframework.transaction.TransactionDefinition", ChildType.class.getClassLoader())) {
             TransactionalRunCheck.check(type, beanClass);
-        }
-    }
-
-    private static void warnIfInjected(ChildType type) {
-        for (String consumer : type.beans().getDependentBeans(type.beanName())) {
-            log.warn("Bean '{}' injects child type '{}', so it receives a separate instance that the hub does not"
-                    + " manage. {}", consumer, type.name(), ChildInjectionFailureAnalyzer.CALL_THROUGH_HUB);
         }
     }
 

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -203,9 +202,9 @@ class TutorialClusterTest {
         private String member;
 
         @Override
-        public AutoCloseable connect(URI url, String password, long after, Consumer<Long> onEvent,
-                Consumer<Exception> onDisconnect) {
-            return super.connect(URI.create(url + "/" + this.member), password, after, onEvent, onDisconnect);
+        public AutoCloseable connect(Account account, long after, Listener listener) {
+            return super.connect(new Account(URI.create(account.url() + "/" + this.member), account.password()), after,
+                    listener);
         }
 
     }

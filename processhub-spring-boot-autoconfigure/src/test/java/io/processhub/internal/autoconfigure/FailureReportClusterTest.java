@@ -163,20 +163,14 @@ class FailureReportClusterTest {
             InjectsClassInField | InjectsClassInField' requests  | hub.entity(Api.class, id)
             InjectsChild        | bean 'consumer' requests       | hub.client(Api.class, id)
             ChildInjectsEntity  | requests this entity           | hub.entity(Api.class, id)
+            InjectsStateless    | bean 'consumer' requests       | hub.client(Api.class, id)
+            EntityInjectsEntity | bean 'payer' requests          | hub.entity(Api.class, id)
             """)
     void childThatSpringCreatesIsReportedWithTheRemedy(String nestedClass, String problem, String remedy,
             CapturedOutput output) throws ClassNotFoundException {
         fail(Class.forName(getClass().getName() + "$" + nestedClass));
         assertThat(output).contains("APPLICATION FAILED TO START", problem, remedy)
             .doesNotContain("Consider defining a bean");
-    }
-
-    @Test
-    void injectedChildTypeThatCanBeCreatedCausesAWarning(CapturedOutput output) {
-        new TestApplications().start(List.of(Application.class, InjectsSilently.class)).close();
-        assertThat(output.getAll().lines().filter((line) -> line.contains("injects child type")))
-            .satisfiesExactlyInAnyOrder((line) -> assertThat(line).contains("'consumer'", "'ticker'", "hub.client("),
-                    (line) -> assertThat(line).contains("'payer'", "'wallet'", "hub.entity("));
     }
 
     @Test
@@ -401,13 +395,17 @@ class FailureReportClusterTest {
 
     }
 
-    @Import(EntityWallet.class)
-    static class InjectsSilently {
+    static class InjectsStateless {
 
         @Bean
         Object consumer(Ticker ticker) {
             return new Object();
         }
+
+    }
+
+    @Import(EntityWallet.class)
+    static class EntityInjectsEntity {
 
         @Bean
         @HubEntity("payer")

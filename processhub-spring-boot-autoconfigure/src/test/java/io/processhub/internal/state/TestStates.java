@@ -7,7 +7,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+import io.processhub.ChildContext;
 import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
 import io.processhub.internal.child.ExecutionState;
 import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.handover.HandoverBinding;
@@ -30,6 +32,7 @@ import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.type.ChildTypes;
+import io.processhub.internal.type.EarlyContext;
 import io.processhub.support.MemoryStateStore;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +74,11 @@ public final class TestStates {
         ReplyGate gate = new ReplyGate(() -> binding, InstantSource.system(), false);
         RunningWork running = new MemberWork(monitor, Duration.ofMinutes(10)).track("test");
         return new ChildMailbox(new ChildIdentity(monitor, binding.child().key()), new MailboxOwner() {
+
+            @Override
+            public ChildContext<?> context() {
+                return new EarlyContext(ChildSpec.of(binding.key().value(), "test", null), null, null);
+            }
 
             @Override
             public RunningWork work() {

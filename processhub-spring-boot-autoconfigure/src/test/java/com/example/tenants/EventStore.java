@@ -1,0 +1,7 @@
+package com.example.tenants;
+
+interface EventStore {
+
+    void add(String tenant, long event);
+
+}
