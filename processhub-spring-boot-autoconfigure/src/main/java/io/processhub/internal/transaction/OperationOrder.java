@@ -107,7 +107,8 @@ public record OperationOrder(String hubId) {
     /**
      * Store a message, once nothing pending can remove it. It does not have to follow a
      * start, because it waits for its receiver.
-     * @param awaitsDelivery whether a removal in the same transaction would overtake it
+     * @param awaitsDelivery whether a removal in the same call or transaction would
+     * overtake it
      */
     public void send(StoredMessage message, boolean awaitsDelivery, Runnable store) {
         ChildKey child = message.receiver();
@@ -119,6 +120,10 @@ public record OperationOrder(String hubId) {
         if (awaitsDelivery && UnitOfWork.HAS_TRANSACTIONS) {
             Operation delivery = new Operation(action, ThreadTransactions.open(false));
             delivery.isMessage = true;
+            UnitOfWork call = UnitOfWork.current();
+            if (call != null && call.isCall()) {
+                delivery.earlier.add(call.ended().toCompletableFuture());
+            }
             var _ = delivery.submit(List.of(line(Kind.MESSAGE, child)), null, CompletableFuture::allOf);
         }
     }
@@ -176,9 +181,14 @@ public record OperationOrder(String hubId) {
         }
 
         private void follow(Operation other) {
-            for (TransactionScope transaction : other.transactions) {
+            if (other.isMessage) {
                 // Nothing reports the delivery of a message.
-                if (transaction.isOpen() && (other.isMessage || !this.transactions.contains(transaction))) {
+                throw new IllegalStateException("Cannot " + this.action.get() + ", because that would overtake the"
+                        + " request to " + other.action.get() + " in the same call or transaction. Let the receiver"
+                        + " stop or delete itself when it has handled the message.");
+            }
+            for (TransactionScope transaction : other.transactions) {
+                if (transaction.isOpen() && !this.transactions.contains(transaction)) {
                     throw new IllegalStateException("Cannot " + this.action.get()
                             + ", because this thread's request to " + other.action.get()
                             + " takes effect only after the commit of a transaction that is"

@@ -151,6 +151,30 @@ class OperationOrderClusterTest {
         account.awaitState(1L, 2L);
     }
 
+    @ParameterizedTest
+    @CsvSource({ "durable, false", "durable, true", "stateless, false", "stateless, true" })
+    void deletionCannotOvertakeAMessageOfItsCall(String sender, boolean inTransaction) throws Refused {
+        Handle account = accountWith(1);
+        Handle child = cluster.create(sender);
+        child.call().plain(script((a) -> {
+            a.hub().send(account.message((other) -> other.add(2)));
+            Runnable deletion = () -> assertThatIllegalStateException()
+                .isThrownBy(() -> a.hub().deleteEntity(Accounts.Account.class, account.entityId(), DURABLE))
+                .withMessageContaining("Let the receiver");
+            if (inTransaction) {
+                a.repository().required(deletion);
+            }
+            else {
+                deletion.run();
+            }
+        }));
+        account.awaitState(1L, 2L);
+
+        child.call()
+            .plain(script((a) -> a.hub().deleteEntity(Accounts.Account.class, account.entityId(), DURABLE).join()));
+        assertThat(account.call().amounts()).isEmpty();
+    }
+
     @Test
     void entityCannotSendItselfAMessageThatItsDeletionWouldRemove() throws Refused {
         Handle account = accountWith(1);
