@@ -12,6 +12,7 @@ import io.processhub.internal.schedule.HubSchedules;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -21,7 +22,9 @@ import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.util.ClassUtils;
 
 /**
  * Auto-configuration for the {@code processHub} health contributor, which has one entry
@@ -38,13 +41,24 @@ public final class HubHealthAutoConfiguration {
     @ConditionalOnEnabledHealthIndicator("processhub")
     @ConditionalOnMissingBean(name = "processHubHealthContributor")
     CompositeHealthContributor processHubHealthContributor(ObjectProvider<HubParts> hubs,
-            HubHealthProperties properties, ObjectProvider<TlsStatus> tls, ObjectProvider<HubSchedules> schedules) {
+            HubHealthProperties properties, ObjectProvider<TlsStatus> tls, ObjectProvider<HubSchedules> schedules,
+            ApplicationContext context) {
         Map<String, HubHealthIndicator> entries = new LinkedHashMap<>();
         hubs.orderedStream()
             .forEach((parts) -> entries.put(entry(parts.configSummary().hubId()),
                     new HubHealthIndicator(parts.hub(), parts.lifecycle(), parts.hub()::carrierBlockers,
-                            () -> details(parts, schedules), properties.failingShare(), tls.getIfAvailable())));
+                            () -> details(parts, schedules), properties.failingShare(), tls.getIfAvailable(),
+                            showsErrors(context))));
         return CompositeHealthContributor.fromMap(entries);
+    }
+
+    /** Health has no user to authorize, and no child whose values could be sanitized. */
+    private static boolean showsErrors(ApplicationContext context) {
+        return "always"
+            .equalsIgnoreCase(context.getEnvironment().getProperty("management.endpoint.processhub.show-values"))
+                && ClassUtils.isPresent("org.springframework.boot.actuate.endpoint.SanitizingFunction",
+                        context.getClassLoader())
+                && context.getBeanProvider(SanitizingFunction.class).stream().findAny().isEmpty();
     }
 
     /**

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -17,6 +18,7 @@ import io.processhub.internal.actuate.TlsHealth;
 import io.processhub.internal.actuate.UnhealthyChildren;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
+import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.BlockedCode;
 import io.processhub.internal.runtime.TlsStatus;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,10 @@ public final class HubHealthIndicator implements HealthIndicator {
 
     private static final int MAX_PAUSES = 3;
 
+    /** The details that can quote an exception of the application. */
+    private static final Set<String> ERRORS = Set.of("lastError", "alarms", "activations", "noProgress", "schedules",
+            "sources", "unprovenMembers");
+
     private final LocalHub hub;
 
     private final Lifecycle lifecycle;
@@ -72,6 +78,8 @@ public final class HubHealthIndicator implements HealthIndicator {
 
     private final @Nullable TlsStatus tls;
 
+    private final boolean showsErrors;
+
     /**
      * Create an indicator.
      * @param hub the hub to check
@@ -83,9 +91,11 @@ public final class HubHealthIndicator implements HealthIndicator {
      * @param failingShare the fraction of an unproven type's children that must fail, or
      * 0 to ignore such types
      * @param tls the state of TLS between members, or {@code null} if it is unknown
+     * @param showsErrors whether to show the messages of the application's exceptions
      */
     HubHealthIndicator(LocalHub hub, Lifecycle lifecycle, Supplier<Map<ChildKey, String>> computing,
-            Supplier<Map<String, Object>> moreDetails, double failingShare, @Nullable TlsStatus tls) {
+            Supplier<Map<String, Object>> moreDetails, double failingShare, @Nullable TlsStatus tls,
+            boolean showsErrors) {
 
         this.hub = hub;
         this.lifecycle = lifecycle;
@@ -93,6 +103,7 @@ public final class HubHealthIndicator implements HealthIndicator {
         this.moreDetails = moreDetails;
         this.failingShare = failingShare;
         this.tls = tls;
+        this.showsErrors = showsErrors;
     }
 
     /**
@@ -176,7 +187,7 @@ public final class HubHealthIndicator implements HealthIndicator {
         return Health.outOfService()
             .withDetail(REASON,
                     "the hub is not running: it was stopped or drained, or the application is starting or stopping")
-            .withDetails(UnhealthyChildren.of(this.hub, this.computing.get()).details())
+            .withDetails(sanitize(UnhealthyChildren.of(this.hub, this.computing.get()).details(), false))
             .build();
     }
 
@@ -232,7 +243,8 @@ public final class HubHealthIndicator implements HealthIndicator {
                                 + " a recent commit in the database. Check that it reaches the primary server, and that commits complete in time.");
         }
         else if (this.failingShare > 0) {
-            health = objection(unhealthy).map((reason) -> Health.outOfService().withDetail(REASON, reason))
+            health = objection(unhealthy)
+                .map((reason) -> Health.outOfService().withDetail(REASON, sanitizeValue(reason, true)))
                 .orElse(health);
         }
         if (quorum.required() == 0) {
@@ -241,14 +253,30 @@ public final class HubHealthIndicator implements HealthIndicator {
         else {
             health.withDetail("visible", quorum.visible()).withDetail("required", quorum.required());
         }
-        health.withDetails(this.moreDetails.get());
+        health.withDetails(sanitize(this.moreDetails.get(), false));
         if (!this.hub.differingSettings().isEmpty()) {
             health.withDetail("differingSettings", this.hub.differingSettings());
         }
         if (this.hub.areMovesPaused()) {
             health.withDetail("movesPaused", true);
         }
-        return health.withDetails(unhealthy.details()).build();
+        return health.withDetails(sanitize(unhealthy.details(), false)).build();
+    }
+
+    private Map<String, Object> sanitize(Map<?, ?> details, boolean areErrors) {
+        Map<String, Object> shown = new LinkedHashMap<>();
+        details.forEach(
+                (name, value) -> shown.put(name.toString(), sanitizeValue(value, areErrors || ERRORS.contains(name))));
+        return shown;
+    }
+
+    private Object sanitizeValue(Object value, boolean isError) {
+        return switch (value) {
+            case Map<?, ?> details -> sanitize(details, isError);
+            case List<?> texts when isError -> texts.stream().map((text) -> sanitizeValue(text, true)).toList();
+            case String text when isError && !this.showsErrors -> FailureText.mask(text, "******");
+            default -> value;
+        };
     }
 
 }

@@ -1,10 +1,13 @@
 package io.processhub.internal.actuate;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
+import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.HubScheduled;
@@ -14,6 +17,7 @@ import io.processhub.support.WebMember;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.context.annotation.Bean;
@@ -75,10 +79,20 @@ class ChildErrorsClusterTest {
         await().untilAsserted(
                 () -> assertThat(member.post(HUB + "trigger", "{\"id\":\"report\"}").text()).contains("triggered"));
         await().until(() -> member.get(HUB + "schedules").text().contains("FAILED"));
-        return List.of(member.get(HUB + "children").text(), member.get(HUB + "child?id=parked").text(),
-                member.get(HUB + "summary").text(), member.get(HUB + "ended?id=ended").text(),
-                member.get(HUB + "child?id=ended").text(), member.get(HUB + "schedules").text(),
-                member.post(HUB + "restart", "{\"id\":\"ended\"}").text());
+        member.hub()
+            .start(ChildSpec.of("restarting", "feed", new Feed.Args(SECRET))
+                .restart(new RestartPolicy(RestartPolicy.Mode.PERMANENT, 1000, Duration.ofSeconds(1),
+                        RestartPolicy.Backoff.DEFAULT)))
+            .join()
+            .orThrow();
+        Supplier<JsonNode> health = () -> member.get("/health/processHub/default").body().path("details");
+        JsonNode details = await().until(health::get,
+                (found) -> found.path("restarting").has("lastError") && found.has("schedules") && found.has("sources"));
+        return List.of(details.path("restarting").toString(), details.path("schedules").toString(),
+                details.path("sources").toString(), member.get(HUB + "children").text(),
+                member.get(HUB + "child?id=parked").text(), member.get(HUB + "summary").text(),
+                member.get(HUB + "ended?id=ended").text(), member.get(HUB + "child?id=ended").text(),
+                member.get(HUB + "schedules").text(), member.post(HUB + "restart", "{\"id\":\"ended\"}").text());
     }
 
     /** Prints itself as a Kotlin data class does. */
@@ -115,6 +129,13 @@ class ChildErrorsClusterTest {
 
     @Import(Feed.class)
     static class Failing {
+
+        @Bean
+        ChildSource feeds() {
+            return () -> {
+                throw new Unreachable();
+            };
+        }
 
         @HubScheduled(name = "report", cron = "0 0 0 1 1 *")
         void report() {

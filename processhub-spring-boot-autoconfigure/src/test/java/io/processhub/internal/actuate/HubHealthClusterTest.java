@@ -122,7 +122,8 @@ class HubHealthClusterTest {
     @Test
     void childThatHasNeverWorkedAnywhereIsListedAndLeavesItsMemberUp() {
         ApplicationContextRunner failing = this.runner.withUserConfiguration(Broken.class)
-            .withPropertyValues("processhub.children[0].id=a", "processhub.children[0].type=broken");
+            .withPropertyValues("processhub.children[0].id=a", "processhub.children[0].type=broken",
+                    "management.endpoint.processhub.show-values=always");
         failing.run((context) -> {
             HubHealthIndicator indicator = indicator(context);
             await().until(() -> indicator.health().getDetails().containsKey("failing"));

@@ -59,7 +59,8 @@ class RolloutWithoutHeartbeatsClusterTest {
         await().until(() -> broken.hub().quorum().held());
         IntStream.range(0, entities).forEach((i) -> old.hub().entity(CounterApi.class, "e" + i).next());
         await().during(WORK).untilAsserted(() -> assertThat(readiness(broken)).as("readiness").isEqualTo(503));
-        assertThat(broken.get("/health/processHub").text()).contains("type 'connection'", "Unknown protocol");
+        assertThat(broken.get("/health/processHub").text()).contains("Type 'connection'", "IOException")
+            .doesNotContain("Unknown protocol");
         assertThat(readiness(old)).isEqualTo(200);
     }
 

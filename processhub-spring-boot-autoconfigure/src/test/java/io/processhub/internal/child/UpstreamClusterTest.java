@@ -61,7 +61,8 @@ class UpstreamClusterTest {
     /** The third connection succeeds. */
     private static void backsOff(long timeout, String... properties) {
         try (ClusterTestKit cluster = TestApplications.kit(WithHealth.class, SlowFeed.class)
-            .properties("processhub.restart.backoff.multiplier=5", "processhub.restart.backoff.jitter=0")
+            .properties("processhub.restart.backoff.multiplier=5", "processhub.restart.backoff.jitter=0",
+                    "management.endpoint.processhub.show-values=always")
             .properties(properties)
             .start(1)) {
             cluster.hub().start(ChildSpec.of("feed", SlowFeed.class, timeout)).join().orThrow();

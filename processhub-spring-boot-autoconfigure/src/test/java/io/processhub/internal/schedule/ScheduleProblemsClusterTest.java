@@ -43,7 +43,8 @@ class ScheduleProblemsClusterTest {
     void start() {
         jobs = new Jobs("2027-01-10T12:00:30Z");
         this.member = WebMember.startWith(Application.class, new TestApplications(),
-                "processhub.calls.blocked-after=100ms", "processhub.shutdown-timeout=5s");
+                "processhub.calls.blocked-after=100ms", "processhub.shutdown-timeout=5s",
+                "management.endpoint.processhub.show-values=always");
         Jobs.awaitNext(this.member.hub(), "job", "12:01");
     }
 
