@@ -98,7 +98,7 @@ groups:
         annotations:
           summary: "Every poll of source {{ $labels.source }} has failed for 5 minutes, so its children are not updated."
           description: >-
-            The health detail "sources" has the error. See docs/guides/sources.md
+            The log has the error. See docs/guides/sources.md
       - alert: ProcessHubSourceRowsRejected
         expr: max by (namespace, job, hub, source) (processhub_source_rejected > 0)
         for: 5m
