@@ -230,7 +230,8 @@ class KeptChildrenClusterTest {
         return TestApplications.kit(application)
             .clock(this.clock)
             .properties("spring.datasource.url=" + this.database.url(), "processhub.preset=database",
-                    "processhub.durability.initialize-schema=always", "processhub.sources.interval=1h");
+                    "processhub.durability.initialize-schema=always", "processhub.sources.interval=1h",
+                    "processhub.hub-id=default");
     }
 
     private static void insert(int rows) {
