@@ -106,7 +106,8 @@ public interface ChildContext<A extends @Nullable Object> {
      * <li>The client's thread waits until the callback has committed. A method that
      * returns a {@code CompletionStage} does not wait, and its stage completes then.</li>
      * <li>A callback that throws or is rejected fails this instance, and no later one
-     * runs. A standby rejects callbacks.</li>
+     * runs. A standby rejects callbacks. As after a call, the next one may begin while a
+     * stage that the method has returned is incomplete.</li>
      * <li>Once this instance is stopping, callbacks that have not begun fail with a
      * {@link ChildCallException}. None reaches another instance.</li>
      * <li>A waiting callback from within a call or a transaction of this child runs at

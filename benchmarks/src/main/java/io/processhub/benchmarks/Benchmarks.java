@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.processhub.benchmarks.cluster.CallbackBenchmark;
 import io.processhub.benchmarks.cluster.ClusterBenchmark;
 import io.processhub.benchmarks.cluster.Comparison;
 import io.processhub.benchmarks.cluster.EntityBenchmark;
@@ -30,6 +31,7 @@ public final class Benchmarks {
             new Kind("entities", EntityBenchmark.DEFAULTS, EntityBenchmark::measure),
             new Kind("million", EntityBenchmark.MILLION, EntityBenchmark::measure),
             new Kind("overload", OverloadBenchmark.DEFAULTS, OverloadBenchmark::measure),
+            new Kind("callbacks", CallbackBenchmark.DEFAULTS, CallbackBenchmark::measure),
             new Kind("memory", EntityBenchmark.MEMORY, EntityBenchmark::measureMemory),
             new Kind("limits", LimitBenchmark.DEFAULTS, LimitBenchmark::measure),
             new Kind("growth", GrowthBenchmark.DEFAULTS, GrowthBenchmark::measure),

@@ -65,8 +65,9 @@ import org.springframework.transaction.support.TransactionTemplate;
         JdbcTemplateAutoConfiguration.class, TransactionAutoConfiguration.class, HibernateJpaAutoConfiguration.class })
 @Import({ Worker.class, Children.PlainAccount.class, Children.TransactionalAccount.class,
         Children.PipelinedPlainAccount.class, Children.PipelinedTransactionalAccount.class, Children.Job.class,
-        Children.Replicated.class, Children.Connection.class, Children.Hanging.class, Children.OutlastingReceiver.class,
-        Children.Streaming.class, Children.CrowdReceiver.class, Children.GroupedReceiver.class })
+        Children.Listener.class, Children.Replicated.class, Children.Connection.class, Children.Hanging.class,
+        Children.OutlastingReceiver.class, Children.Streaming.class, Children.CrowdReceiver.class,
+        Children.GroupedReceiver.class })
 class Application {
 
     /** Code that runs on a member. It is serialized if that is another JVM. */

@@ -265,8 +265,10 @@ final class Audit {
         // The feature itself counts the restarts.
         boolean silent = report.contains(Feature.HEARTBEATS + "-")
                 && (report.startsWith("ChildRestarted") || report.contains("has sent no heartbeat"));
-        return compensated || silent || report.contains(Work.FAILURE) || report.startsWith("ChildRestarted")
-                && report.contains(Feature.RUN_METHODS + "-" + Behavior.THROWING);
+        return compensated || silent || report.contains(Work.FAILURE)
+                || report.startsWith("ChildRestarted")
+                        && (report.contains(Feature.RUN_METHODS + "-" + Behavior.THROWING)
+                                || report.contains(Feature.CALLBACKS + "-" + Behavior.THROWING));
     }
 
     private void assertConcurrency(int limit, String what, Predicate<String[]> context) {

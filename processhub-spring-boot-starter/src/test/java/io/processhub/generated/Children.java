@@ -407,6 +407,26 @@ final class Children {
 
     }
 
+    @HubProcess("listener")
+    record Listener(ChildContext<Work> child, State<History> state,
+            Worker worker) implements ChildProcess<Work>, Runnable {
+
+        @Override
+        public void run(ChildContext<Work> child) throws InterruptedException {
+            if (!this.state.isPresent()) {
+                var _ = CompletableFuture.runAsync(child.self(Runnable.class), Thread::startVirtualThread);
+            }
+            child.awaitStop();
+        }
+
+        @Override
+        public void run() {
+            this.worker.performInOwnTransaction(this.child.args(), "callback",
+                    () -> this.state.set(this.state.orElse(History.NONE).with(this.child.args())));
+        }
+
+    }
+
     @HubProcess(value = "connection", heartbeatTimeout = "${test.heartbeat-timeout}")
     record Connection(State<History> state, Worker worker) implements ChildProcess<Work> {
 

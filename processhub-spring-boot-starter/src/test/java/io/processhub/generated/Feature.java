@@ -64,19 +64,9 @@ enum Feature {
         client.callOnce(work, (hub, _) -> target.call(hub).performLater(work).thenApply((_) -> "").join());
     }),
 
-    RUN_METHODS((client, _) -> {
-        Work work = client.work();
-        client.request((hub, _) -> hub.startIfAbsent(ChildSpec.of(work.id(), "job", work)).join());
-        client.awaitCommit(work, Instant.EPOCH);
-        client.audit().expectWithoutState(work);
-        client.retry((hub, _) -> hub.stopIfPresent(work.id()).thenApply((_) -> "").join());
-        // A fault can defer the deletion, and the other side of a partition may not know
-        // the child.
-        if (!client.plan().isDisruptive()) {
-            client.await("the state of " + work + " is deleted",
-                    () -> client.audit().read(Instant.now().minusMillis(100)).inStates(work) == 0);
-        }
-    }),
+    RUN_METHODS((client, _) -> runJob(client, "job")),
+
+    CALLBACKS((client, _) -> runJob(client, "listener")),
 
     /**
      * Each call meets a move of the active role. The audit shows that the child's state
@@ -525,6 +515,20 @@ enum Feature {
         client.retry(Client.run((hub) -> {
             hub.update(ChildSpec.of(id, "replicated", null).replicas(replicas).paused(paused)).join().orThrow();
         }));
+    }
+
+    private static void runJob(Client client, String type) {
+        Work work = client.work();
+        client.request((hub, _) -> hub.startIfAbsent(ChildSpec.of(work.id(), type, work)).join());
+        client.awaitCommit(work, Instant.EPOCH);
+        client.audit().expectWithoutState(work);
+        client.retry((hub, _) -> hub.stopIfPresent(work.id()).thenApply((_) -> "").join());
+        // A fault can defer the deletion, and the other side of a partition may not know
+        // the child.
+        if (!client.plan().isDisruptive()) {
+            client.await("the state of " + work + " is deleted",
+                    () -> client.audit().read(Instant.now().minusMillis(100)).inStates(work) == 0);
+        }
     }
 
 }

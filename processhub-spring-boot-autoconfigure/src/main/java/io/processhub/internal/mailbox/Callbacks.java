@@ -4,10 +4,12 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 import io.processhub.ChildCallException.Reason;
@@ -15,6 +17,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.Role;
 import io.processhub.internal.runtime.EventLoops;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildClient;
@@ -40,6 +43,10 @@ public final class Callbacks {
     private final Duration grace;
 
     private final Consumer<Throwable> onFailure;
+
+    private final Set<Callback> awaited = ConcurrentHashMap.newKeySet(1);
+
+    private final AtomicBoolean checking = new AtomicBoolean();
 
     private volatile ChildMailbox mailbox;
 
@@ -127,27 +134,36 @@ public final class Callbacks {
         }
     }
 
-    /**
-     * Wait even if interrupted, because the callback would still run. An instance that
-     * stops may be waiting for this thread, so it then waits only for a limited time.
-     */
+    /** Wait even if interrupted, because the callback would still run. */
     private @Nullable Object await(Callback callback) throws Throwable {
         EventLoops.warnIfBlocked(callback.target().getDeclaringClass(), callback.method());
-        CompletableFuture<?> done = callback.result().handle((_, _) -> true);
-        while (!done.isDone()) {
-            boolean stopping = this.mailbox.isClosed();
-            done.copy()
-                .completeOnTimeout(null, stopping ? this.grace.toMillis() / 2 : 250, TimeUnit.MILLISECONDS)
-                .join();
-            if (stopping && !done.isDone()) {
-                callback.fail(Reason.CHILD_STOPPED, "the instance is stopping, and the callback may still commit");
-            }
-        }
+        this.awaited.add(callback);
+        scheduleCheck(false);
         try {
             return callback.result().join();
         }
         catch (CompletionException ex) {
             throw ex.getCause();
+        }
+        finally {
+            this.awaited.remove(callback);
+        }
+    }
+
+    /**
+     * A closing client may await its thread, which therefore waits for a running callback
+     * only for a part of the grace period. A timer for each callback would be slow.
+     */
+    private void scheduleCheck(boolean stopping) {
+        if (!this.awaited.isEmpty() && this.checking.compareAndSet(false, true)) {
+            Scheduler.SHARED.after(this.grace.dividedBy(3), () -> {
+                if (stopping && this.mailbox.isClosed()) {
+                    this.awaited.forEach((running) -> running.fail(Reason.CHILD_STOPPED,
+                            "the instance is stopping, and the callback may still commit"));
+                }
+                this.checking.set(false);
+                scheduleCheck(this.mailbox.isClosed());
+            });
         }
     }
 

@@ -105,10 +105,9 @@ public class Devices {
             MqttConnectOptions options = new MqttConnectOptions();
             options.setCleanSession(false);
             client.setCallback(callback);
-            if (!client.connectWithResult(options).getSessionPresent()) {
-                client.subscribe("events", 1);
-                System.out.println("Subscribed");
-            }
+            client.connect(options);
+            client.subscribe("events", 1);
+            System.out.println("Subscribed");
             return () -> {
                 client.disconnectForcibly(0, 100, false);
                 client.close(true);

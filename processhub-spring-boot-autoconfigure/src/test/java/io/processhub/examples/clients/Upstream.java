@@ -62,6 +62,7 @@ interface Upstream extends AutoCloseable {
         public void publish(String event) throws Exception {
             BytesMessage message = this.session.createBytesMessage();
             message.writeBytes(event.getBytes(StandardCharsets.UTF_8));
+            message.setIntProperty("ActiveMQ.MQTT.QoS", 1);
             this.producer.send(message);
         }
 

@@ -1,0 +1,192 @@
+package io.processhub.benchmarks.cluster;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.ChildSpec;
+import io.processhub.HubProcess;
+import io.processhub.ProcessHubOperations;
+import io.processhub.State;
+import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
+import io.processhub.benchmarks.Options;
+import io.processhub.benchmarks.report.Report;
+import io.processhub.internal.test.FreePorts;
+
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Compares callbacks through {@code self} with a queue that {@code run} polls. Each event
+ * commits a row and a cursor on PostgreSQL. The two take turns in one member.
+ */
+public final class CallbackBenchmark {
+
+    public static final Map<String, String> DEFAULTS = Map.of("children", "1,8", "millis", "2000", "warmups", "5");
+
+    private static final LongAdder stored = new LongAdder();
+
+    private CallbackBenchmark() {
+    }
+
+    public static void measure(Options options, Report report) throws IOException, InterruptedException {
+        report.begin("callbacks");
+        try (Postgres database = new Postgres();
+                ConfigurableApplicationContext context = SpringApplication.run(Member.class,
+                        "--spring.application.name=callbacks", "--spring.main.web-application-type=none",
+                        "--benchmark.database=" + database.url(), "--processhub.preset=database",
+                        "--processhub.durability.initialize-schema=always",
+                        "--processhub.cluster.bind-address=127.0.0.1",
+                        "--processhub.cluster.port=" + FreePorts.first(20), "--spring.main.banner-mode=off",
+                        "--logging.level.root=warn")) {
+            context.getBean(JdbcTemplate.class).execute("create table event (number bigint)");
+            List<String> types = new ArrayList<>(List.of("queue", "self"));
+            for (int children : options.numbers("children")) {
+                for (int run = -options.number("warmups"); run < options.number("runs"); run++) {
+                    report.noteLoad();
+                    Map<String, Double> rates = new ConcurrentHashMap<>();
+                    for (String type : types) {
+                        rates.put(type, rate(context.getBean(ProcessHubOperations.class), type, children,
+                                options.number("millis")));
+                    }
+                    if (run >= 0) {
+                        rates.forEach((type, rate) -> report.add("events", type, children, "/s", rate));
+                        report.add("events", "self / queue", children, "",
+                                rates.getOrDefault("self", 0.0) / rates.getOrDefault("queue", 0.0));
+                    }
+                    Collections.reverse(types);
+                }
+            }
+        }
+    }
+
+    private static double rate(ProcessHubOperations hub, String type, int children, int millis)
+            throws InterruptedException {
+        List<String> ids = IntStream.range(0, children).mapToObj((number) -> type + number).toList();
+        hub.startAll(ids.stream().map((id) -> ChildSpec.of(id, type, null)).toList()).join().orThrow();
+        long before = stored.sum();
+        long start = System.nanoTime();
+        Thread.sleep(millis);
+        double rate = (stored.sum() - before) * 1e9 / (System.nanoTime() - start);
+        ids.forEach((id) -> hub.stop(id).join().orThrow());
+        return rate;
+    }
+
+    private interface Listener {
+
+        void onEvent(long event) throws InterruptedException;
+
+    }
+
+    /** Deliver events as fast as they are accepted, until the listener throws. */
+    private static AutoCloseable connect(Listener listener) {
+        CompletableFuture<Thread> reader = new CompletableFuture<>();
+        var _ = CompletableFuture.runAsync(() -> {
+            try {
+                for (long event = 1;; event++) {
+                    listener.onEvent(event);
+                }
+            }
+            catch (InterruptedException ex) {
+                Thread.currentThread().interrupt();
+            }
+        }, (task) -> reader.complete(Thread.startVirtualThread(task)));
+        return reader.join()::interrupt;
+    }
+
+    record Store(JdbcTemplate jdbc, TransactionTemplate transactions) {
+
+        void add(State<Long> cursor, long event) {
+            this.transactions.executeWithoutResult((_) -> {
+                this.jdbc.update("insert into event values (?)", event);
+                cursor.set(event);
+            });
+            stored.increment();
+        }
+
+    }
+
+    @HubProcess("queue")
+    record Queued(State<Long> cursor, Store store) implements ChildProcess<Void> {
+
+        @Override
+        public void run(ChildContext<Void> child) throws Exception {
+            BlockingQueue<Long> events = new LinkedBlockingQueue<>(1000);
+            try (var _ = connect(events::put)) {
+                while (child.isActive()) {
+                    Long event = events.poll(1, TimeUnit.SECONDS);
+                    if (event != null) {
+                        this.store.add(this.cursor, event);
+                    }
+                }
+            }
+        }
+
+    }
+
+    @HubProcess("self")
+    record Called(State<Long> cursor, Store store) implements ChildProcess<Void>, LongConsumer {
+
+        @Override
+        public void run(ChildContext<Void> child) throws Exception {
+            try (var _ = connect(child.self(LongConsumer.class)::accept)) {
+                child.awaitStop();
+            }
+        }
+
+        @Override
+        public void accept(long event) {
+            this.store.add(this.cursor, event);
+        }
+
+    }
+
+    @ImportAutoConfiguration(ProcessHubAutoConfiguration.class)
+    @Import({ Store.class, Queued.class, Called.class })
+    static class Member {
+
+        @Bean
+        HikariDataSource database(@Value("${benchmark.database}") String url) {
+            HikariDataSource pool = new HikariDataSource();
+            pool.setJdbcUrl(url);
+            return pool;
+        }
+
+        @Bean
+        JdbcTemplate jdbc(HikariDataSource database) {
+            return new JdbcTemplate(database);
+        }
+
+        @Bean
+        JdbcTransactionManager transactionManager(HikariDataSource database) {
+            return new JdbcTransactionManager(database);
+        }
+
+        @Bean
+        TransactionTemplate transactions(JdbcTransactionManager manager) {
+            return new TransactionTemplate(manager);
+        }
+
+    }
+
+}

@@ -1,0 +1,189 @@
+package io.processhub.internal.mailbox;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.processhub.ChildCallException;
+import io.processhub.ChildContext;
+import io.processhub.ChildLifecycle;
+import io.processhub.ChildSpec;
+import io.processhub.HubEntity;
+import io.processhub.HubMessage;
+import io.processhub.HubProcess;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.RestartPolicy;
+import io.processhub.State;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+/** Callbacks with Spring's transactions and the hub's supervision. */
+@Tag("calls")
+@Tag("transactions")
+@Tag("supervision")
+class CallbacksClusterTest {
+
+    private static final Map<String, Listener> listeners = new ConcurrentHashMap<>();
+
+    private static final TestApplications applications = TestApplications.withPreset(H2Databases.url(),
+            "processhub.durability.initialize-schema=always");
+
+    private static ProcessHubTemplate hub;
+
+    @BeforeAll
+    static void start() {
+        applications.jdbc().execute("create table reading (child varchar(99), amount int)");
+        hub = applications.startHub(Application.class);
+    }
+
+    @AfterAll
+    static void stop() {
+        applications.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void failedCallbackLeavesNothingAndTheChildConnectsAgain(boolean entity) throws IOException {
+        String id = entity ? "@entity/meter-entity/e1" : "c1";
+        if (!entity) {
+            hub.start(ChildSpec.of(id, Meter.class)).join().orThrow();
+        }
+        Api api = entity ? hub.entity(Api.class, "e1") : hub.client(Api.class, id);
+        assertThat(api.total()).isZero();
+        for (int round = 0; round < 2; round++) {
+            Listener listener = listeners.get(id);
+            listener.onReading(5);
+            assertThatThrownBy(() -> listener.onReading(-1)).isInstanceOf(IOException.class);
+
+            await().until(() -> listeners.get(id) != listener);
+            assertThatThrownBy(() -> listener.onReading(7)).isInstanceOf(ChildCallException.class);
+        }
+        assertThat(api.total()).isEqualTo(10);
+        assertThat(readings(id)).containsExactly(5, 5);
+        assertThat(applications.jdbc()
+            .queryForList("select sender from processhub_message where receiver = ?", String.class, "for" + id))
+            .hasSize(2)
+            .noneMatch((sender) -> sender.startsWith("@caller"));
+    }
+
+    @Test
+    void failedCallbackWithinACallRollsBackItsOwnTransaction() {
+        hub.start(ChildSpec.of("c2", Meter.class)).join().orThrow();
+        Api api = hub.client(Api.class, "c2");
+        api.poll(5);
+        Listener listener = listeners.get("c2");
+        assertThatThrownBy(() -> api.poll(-1)).isInstanceOf(ChildCallException.class);
+
+        await().until(() -> listeners.get("c2") != listener);
+        assertThat(api.total()).isEqualTo(5);
+        assertThat(readings("c2")).containsExactly(5);
+    }
+
+    @Test
+    void restartPolicyApplies() {
+        hub.start(ChildSpec.of("c3", Meter.class).restart(RestartPolicy.DEFAULT.withMode(RestartPolicy.Mode.TEMPORARY)))
+            .join()
+            .orThrow();
+        hub.client(Api.class, "c3").total();
+        Listener listener = listeners.get("c3");
+        assertThatThrownBy(() -> listener.onReading(-1)).isInstanceOf(IOException.class);
+
+        await().until(() -> hub.find("c3").isEmpty());
+        assertThat(listeners.get("c3")).isSameAs(listener);
+    }
+
+    private static List<Integer> readings(String id) {
+        return applications.jdbc().queryForList("select amount from reading where child = ?", Integer.class, id);
+    }
+
+    interface Listener {
+
+        void onReading(int amount) throws IOException;
+
+    }
+
+    interface Api {
+
+        int total();
+
+        void poll(int amount);
+
+    }
+
+    @HubProcess("meter")
+    static class Meter implements ChildLifecycle, Listener, Api {
+
+        private final ChildContext<Void> child;
+
+        private final State<Integer> total;
+
+        private final JdbcTemplate jdbc;
+
+        Meter(ChildContext<Void> child, State<Integer> total, JdbcTemplate jdbc) {
+            this.child = child;
+            this.total = total;
+            this.jdbc = jdbc;
+        }
+
+        @Override
+        public void onActivate() {
+            listeners.put(this.child.key().value(), this.child.self(Listener.class));
+        }
+
+        @Override
+        @Transactional
+        public void onReading(int amount) throws IOException {
+            hub.send(HubMessage.toChild(Api.class, "for" + this.child.key(), Api::total));
+            this.jdbc.update("insert into reading values (?, ?)", this.child.key().value(), amount);
+            this.total.set(total() + amount);
+            if (amount < 0) {
+                throw new IOException("The reading is negative");
+            }
+        }
+
+        @Override
+        public int total() {
+            return this.total.orElse(0);
+        }
+
+        /** Acts like a synchronous client that swallows exceptions. */
+        @Override
+        public void poll(int amount) {
+            catchThrowable(() -> listeners.get(this.child.key().value()).onReading(amount));
+        }
+
+    }
+
+    @HubEntity("meter-entity")
+    static class MeterEntity extends Meter {
+
+        MeterEntity(ChildContext<Void> child, State<Integer> total, JdbcTemplate jdbc) {
+            super(child, total, jdbc);
+        }
+
+    }
+
+    @EnableAutoConfiguration
+    @Import({ TestApplications.Database.class, Meter.class, MeterEntity.class })
+    static class Application {
+
+    }
+
+}
