@@ -8,7 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Strategy that selects the members that should run a child, called its owners.
+ * Strategy that selects the members that should run a child, called its owners. It does
+ * not place entities, which always follow a hash ring.
  * <p>
  * Every member calls its own instance. An implementation must not block, and its result
  * must depend only on the arguments. Otherwise, members could disagree and move a child

@@ -5,7 +5,6 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
-import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.QuorumProtocol;
@@ -23,7 +22,6 @@ record ClaimReconciler(LocalMember member, LocalChildren children, MapCalls call
 
     void reconcile(ChildKey key, @Nullable ChildRecord row) {
         if (row == null) {
-            reconcileUnknown(key);
             return;
         }
         Claim claim = row.claimOf(this.member.self());
@@ -54,18 +52,6 @@ record ClaimReconciler(LocalMember member, LocalChildren children, MapCalls call
         this.decisions.round();
         this.relocator.round();
         this.migration.round();
-    }
-
-    /** End an entity that has outlived its tombstone, which is evicted within seconds. */
-    private void reconcileUnknown(ChildKey key) {
-        LocalChild child = ChildTraits.of(key).hasTransientRecord() ? this.children.get(key) : null;
-        if (child != null && child.isRunningOrFreezing()) {
-            this.children.abort(child);
-        }
-        else if (child != null && !child.phase().hasThread()) {
-            drop(child);
-            this.children.clearStopped(key);
-        }
     }
 
     /**

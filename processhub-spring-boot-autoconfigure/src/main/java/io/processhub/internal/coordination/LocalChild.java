@@ -552,10 +552,6 @@ final class LocalChild {
         return decision;
     }
 
-    void markDeleted() {
-        this.ending = Ending.DELETED;
-    }
-
     /**
      * Return the claim as it should appear in the registry. If the stored incarnation
      * number is higher than the local one, a restart has been requested. That number is

@@ -178,9 +178,6 @@ final class Restarts {
         }
         this.member.work().soon(signal.key());
         RestartDecision decision = child.exited(signal.reason(), borrowed, this.member.now());
-        if (signal.deleted()) {
-            child.markDeleted();
-        }
         recordExit(child, signal.reason(), decision);
         ChildRecord row = this.registry.view().get(signal.key());
         if (row != null && decision != null && !borrowed) {

@@ -58,16 +58,6 @@ public final class Reactivation {
         return call(entity, TIMEOUT, ACTIVATE_LATER, true);
     }
 
-    /**
-     * Activate an entity of a converted range, unless it has been deleted when its turn
-     * comes. The result fails if that cannot be determined.
-     * @param listed reads the range's stored list, and may block
-     */
-    public CompletableFuture<Boolean> requestIfListed(ChildKey entity, BooleanSupplier listed) {
-        return this.background.submit(WorkKind.ACTIVATION, EntityKeys.type(entity), () -> listed.getAsBoolean()
-                ? call(entity, TIMEOUT, ACTIVATE) : CompletableFuture.completedFuture(false));
-    }
-
     /** Activate an entity, if that is still wanted when its turn comes. */
     public void request(ChildKey entity, BooleanSupplier wanted) {
         if (this.pending.put(entity, wanted) == null) {

@@ -140,7 +140,7 @@ public final class UndefinedTypes implements DueWork.Source {
         }
         // The hub manages its own children, such as ranges and schedules, by itself.
         this.records.forEach((row) -> {
-            if (!row.isRemoved() && !row.spec().type().startsWith("@") && !EntityKeys.isEntity(row.key())) {
+            if (!row.isRemoved() && !row.spec().type().startsWith("@")) {
                 types.add(row.spec().type());
             }
         });

@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildRecord;
 import io.processhub.internal.json.DeclaredTypes;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
@@ -146,7 +145,7 @@ final class CallerUpdates {
             .limit(RegistryView.BUCKETS)
             .toList();
         this.view.forEach((row) -> {
-            if (!row.isRemoved() && !EntityKeys.isEntity(row.key())) {
+            if (!row.isRemoved()) {
                 buckets.get(RegistryView.bucket(row.key())).add(row);
             }
         });

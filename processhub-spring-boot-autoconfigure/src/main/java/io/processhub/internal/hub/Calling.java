@@ -47,7 +47,7 @@ final class Calling implements CallRoutes {
         this.member = member;
         LeaseSettings lease = setup.settings().lease();
         this.maxUnnoticed = lease.removalTimeout().minus(lease.duration().multipliedBy(2));
-        this.starts = new EntityStarts(member.locator(), member.requests(), new ConcurrentHashMap<>());
+        this.starts = new EntityStarts(member.requests(), new ConcurrentHashMap<>());
         this.calls = new HubCalls(setup.hubId(), this, setup.types().json(), setup.cluster(), member.executor(),
                 member.gate()::requireCalls, setup.observer(), member.firstNumber(),
                 setup.execution().maxQueuedBytes());

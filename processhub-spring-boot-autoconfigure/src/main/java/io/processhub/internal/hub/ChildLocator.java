@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gate) implements Receivers.Locator {
 
     @Nullable MemberId activatingMember(ChildKey key) {
-        if (!EntityKeys.isEntity(key) || !this.hub.quorum().held() || !this.hub.settings().usesRanges()) {
+        if (!EntityKeys.isEntity(key) || !this.hub.quorum().held()) {
             return null;
         }
         List<Member> owners = owners(key);
@@ -42,7 +42,7 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
 
     /** Return the record of a child, or that of an entity's range. */
     @Nullable ChildRecord recordOf(ChildKey key) {
-        return EntityRanges.recordOf(key, this.hub.records()::get, this.hub.settings().usesRanges());
+        return this.hub.records().get(EntityRanges.claimedAs(key));
     }
 
     /**
@@ -61,9 +61,8 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
         if (active != null) {
             return active.member();
         }
-        // Other strategies may select a different owner on each member.
-        boolean entity = EntityKeys.isEntity(key);
-        List<Member> owners = (entity && this.hub.settings().usesRanges()) ? owners(key) : List.of();
+        // The configured strategy may select a different owner on each member.
+        List<Member> owners = EntityKeys.isEntity(key) ? owners(key) : List.of();
         return owners.isEmpty() ? oldestFor(key) : owners.getFirst().id();
     }
 
@@ -75,15 +74,6 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
             .map(Member::id)
             .findFirst()
             .orElse(null);
-    }
-
-    /**
-     * Return whether this member looks for a child's due work. Without ranges, the oldest
-     * member that has the type does so too, because the backoff of an alarm must outlast
-     * an activation on another member.
-     */
-    boolean pollsFor(ChildKey key) {
-        return isResponsibleFor(key) || !this.hub.settings().usesRanges() && this.self.equals(oldestFor(key));
     }
 
     @Override
@@ -106,14 +96,6 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
     @Override
     public boolean hasUndefinedType(ChildKey key) {
         return (EntityKeys.isEntity(key) || this.hub.records().find(key).isPresent()) && isUndefined(typeOf(key));
-    }
-
-    /**
-     * Return whether a key is that of an entity that runs, or would run, within its
-     * range.
-     */
-    boolean isInRange(ChildKey key) {
-        return EntityKeys.isEntity(key) && this.hub.settings().usesRanges() && this.hub.records().find(key).isEmpty();
     }
 
     /**
@@ -157,7 +139,7 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
      * tombstone, because members do not pass tombstones on to a member that joins later.
      */
     CompletableFuture<Optional<ChildEnding>> ended(ChildKey key) {
-        Optional<ChildEnding> known = endingOf(this.hub.records().get(key));
+        Optional<ChildEnding> known = Ending.of(this.hub.records().get(key));
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known);
         }
@@ -168,18 +150,13 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
                 throw new ProcessHubException(
                         "Failed to read the registry record of child '" + key + "': " + FailureText.withRoot(failure));
             }
-            return endingOf(row);
+            return Ending.of(row);
         }, Threads.virtual("processhub-answer")::start).toCompletableFuture();
     }
 
-    private static Optional<ChildEnding> endingOf(@Nullable ChildRecord row) {
-        return Ending.of(row).filter((ending) -> !EntityKeys.isEntity(ending.key()));
-    }
-
     boolean isClaimed(ChildKey key) {
-        ChildRecord row = this.hub.records().get(key);
-        return row != null && row.claimOf(this.self) != null
-                || EntityKeys.isEntity(key) && isClaimed(EntityRanges.of(key));
+        ChildRecord row = recordOf(key);
+        return row != null && row.claimOf(this.self) != null;
     }
 
 }

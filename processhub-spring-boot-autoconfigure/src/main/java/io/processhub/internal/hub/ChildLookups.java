@@ -54,7 +54,7 @@ record ChildLookups(String hubId, MemberContext member, Hub.Registry known) impl
             boolean uncertain = view.hasEnded() || view.isPartlyLoaded() && view.records().get(key) == null;
             return (uncertain && !EntityKeys.isEntity(key)) ? read(key) : registry.find(key);
         }
-        if (this.member.view().records().get(key) != null && !this.member.locator().isInRange(key)) {
+        if (this.member.view().records().get(key) != null) {
             return registry.find(key);
         }
         throw this.member.gate().closed();

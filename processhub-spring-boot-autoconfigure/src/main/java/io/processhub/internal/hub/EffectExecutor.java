@@ -21,7 +21,6 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.range.LocalRanges;
-import io.processhub.internal.range.RecordDeletions;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.RejectedCommandsException;
 import org.jspecify.annotations.Nullable;
@@ -54,8 +53,6 @@ final class EffectExecutor {
 
     private final LocalRanges ranges;
 
-    private final RecordDeletions deletions;
-
     private final ChildThreads threads;
 
     private final CheckpointCleaner checkpointCleaner;
@@ -74,7 +71,6 @@ final class EffectExecutor {
         this.requests = member.requests();
         this.drained = drained;
         this.ranges = hosting.ranges();
-        this.deletions = hosting.deletions();
         this.threads = hosting.threads();
         this.checkpointCleaner = new CheckpointCleaner(setup.states().store(), setup.types(), this.view.records(),
                 member.lease().isRequired());
@@ -247,7 +243,6 @@ final class EffectExecutor {
                     warn("were rejected", refused.reasons().size() + " of " + call.commands().size(),
                             refused.getMessage());
                     this.view.post(new CoordinatorInput.MapRejected(call.call(), refused.records(), refused.reasons()));
-                    this.deletions.applied(call.commands(), refused.records());
                 }
                 else if (rows == null) {
                     warn("failed or timed out and will be retried", String.valueOf(call.commands().size()),
@@ -257,7 +252,6 @@ final class EffectExecutor {
                 else {
                     this.checkpointCleaner.cleanUp(call.commands(), rows);
                     this.view.post(new CoordinatorInput.MapResponse(call.call(), rows));
-                    this.deletions.applied(call.commands(), rows);
                 }
             });
     }

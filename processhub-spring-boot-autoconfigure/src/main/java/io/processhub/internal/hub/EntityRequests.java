@@ -24,6 +24,7 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubException;
 import io.processhub.StopResult;
 import io.processhub.internal.entity.Reactivation;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Outbox;
@@ -33,8 +34,8 @@ import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.type.ChildClient;
 
 /**
- * Activates entities, and applies the requests for a child to an entity that runs within
- * a range. Thread-safe.
+ * Activates entities, and applies the requests for a child to an entity.
+ * Thread-safe.
  */
 record EntityRequests(ChildLocator locator, Requests requests, LocalRanges ranges, EntityDirectory directory,
         Reactivation reactivation, EntityStarts starts) {
@@ -90,7 +91,7 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
     }
 
     Optional<EntityMessage.Arrival> findArrival(ChildKey key) {
-        return this.locator.isInRange(key) ? this.directory.findArrival(this.locator.rangeHolder(key), key)
+        return EntityKeys.isEntity(key) ? this.directory.findArrival(this.locator.rangeHolder(key), key)
                 : Optional.empty();
     }
 
@@ -105,7 +106,7 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
     }
 
     CompletableFuture<StopResult> stop(List<ChildKey> keys) {
-        Set<ChildKey> entities = keys.stream().filter(this.locator::isInRange).collect(Collectors.toSet());
+        Set<ChildKey> entities = keys.stream().filter(EntityKeys::isEntity).collect(Collectors.toSet());
         if (entities.isEmpty()) {
             return this.requests.stop(keys);
         }
@@ -135,13 +136,13 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
 
     /** Restart a child. For an entity of a parked range, restart that range. */
     void restart(ChildKey key) {
-        ChildRecord range = this.locator.isInRange(key) ? this.locator.recordOf(key) : null;
+        ChildRecord range = EntityKeys.isEntity(key) ? this.locator.recordOf(key) : null;
         if (range != null && range.active().filter((claim) -> claim.state() == Claim.State.FAILED).isPresent()) {
             this.requests.restart(range.key());
             return;
         }
         this.locator.gate().requireChanges();
-        Optional<ChildRecord> entity = this.locator.isInRange(key) ? restartInRange(key) : Optional.empty();
+        Optional<ChildRecord> entity = EntityKeys.isEntity(key) ? restartInRange(key) : Optional.empty();
         entity.ifPresentOrElse(
                 (row) -> OperatorCommandRouter.logRequest(this.requests.hubId(),
                         "restart child " + key + " on " + row.claims().getFirst().member()),
@@ -164,7 +165,7 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
     CompletableFuture<Void> move(ChildKey key, MemberId target) {
         this.locator.gate().requireRequests();
         OperatorCommandRouter.logRequest(this.requests.hubId(), "move child " + key + " to " + target);
-        if (!this.locator.isInRange(key)) {
+        if (!EntityKeys.isEntity(key)) {
             return this.requests.move(key, key, target);
         }
         return manage(EntityMessage.Action.FIND, key)

@@ -11,7 +11,6 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.ProcessHubException;
 import io.processhub.StartResult;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import org.jspecify.annotations.Nullable;
 
@@ -20,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param starts the requests in flight, which the entities of a range share
  */
-record EntityStarts(ChildLocator locator, Requests requests, Map<ChildKey, CompletableFuture<StartResult>> starts) {
+record EntityStarts(Requests requests, Map<ChildKey, CompletableFuture<StartResult>> starts) {
 
     /**
-     * Start the range of an entity, or the entity itself if it needs its own record.
+     * Start the range of an entity.
      * @return a stage that completes with the claim if it already existed, and fails if
      * nothing can be started now
      */
     CompletionStage<@Nullable Claim> start(ChildKey entity) {
-        ChildSpec spec = this.locator.isInRange(entity) ? EntityRanges.spec(entity) : EntityKeys.spec(entity);
+        ChildSpec spec = EntityRanges.spec(entity);
         CompletableFuture<StartResult> request = this.starts.computeIfAbsent(spec.key(),
                 (_) -> this.requests.activate(List.of(spec)));
         return request.whenComplete((_, _) -> this.starts.remove(spec.key(), request)).thenCompose((result) -> {

@@ -13,6 +13,7 @@ import io.processhub.internal.call.HubCalls;
 import io.processhub.internal.call.IncomingCalls;
 import io.processhub.internal.child.ChildHost;
 import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.child.Deletions;
 import io.processhub.internal.child.ShutdownFlag;
 import io.processhub.internal.entity.ChildTimers;
 import io.processhub.internal.entity.Reactivation;
@@ -26,11 +27,11 @@ import io.processhub.internal.message.limit.Members;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.progress.ProgressBoard;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.range.EntityDirectory;
 import io.processhub.internal.range.EntityEvents;
 import io.processhub.internal.range.LocalRanges;
 import io.processhub.internal.range.RangeRules;
-import io.processhub.internal.range.RecordDeletions;
 import io.processhub.internal.runtime.SortedRecords;
 import io.processhub.internal.state.Checkpoints;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +59,6 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
 
     private final MessageSender sender;
 
-    private final RecordDeletions deletions;
-
     private final ChildThreads threads;
 
     private final Drain drain;
@@ -84,9 +83,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                 new Members(member.id(), this, setup.cluster(), setup.execution().connections()),
                 new MessageIncidents(setup.listener()::messageIncident));
         this.sender = this.delivery.createSender(setup.hubId(), setup.types().json(), setup.observer());
-        RangeRules rules = new RangeRules(member.id(), member.view().records(), member.view()::membersWithSelf,
-                member.view().settings()::usesRanges);
-        this.deletions = new RecordDeletions(setup.types(), this.checkpoints.store().memory(), rules);
+        RangeRules rules = new RangeRules(member.id(), member.view().records(), member.view()::membersWithSelf);
         this.threads = new ChildThreads(createHost(monitor, calling.progress()), member.scheduler(),
                 locator::isClaimed);
         this.drain = new Drain(setup.hubId(), member.id(), member.view().records(), this.threads, this.runningWork,
@@ -108,7 +105,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                         this.setup.observer(), new ShutdownFlag()),
                 new ChildHost.Outputs(this.incoming::returnCalls, this.calls::merge, this.setup.listener(),
                         this.delivery::deliver, progress),
-                new ChildHost.Supervisor(this::onChildInput, this.member.lease(), this.deletions,
+                new ChildHost.Supervisor(this::onChildInput, this.member.lease(), Deletions.NONE,
                         this.runningWork::track));
     }
 
@@ -142,7 +139,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
 
     @Override
     public boolean lacksRoomFor(ChildKey key) {
-        return this.member.locator().isInRange(key) && this.member.locator().isResponsibleFor(key)
+        return EntityKeys.isEntity(key) && this.member.locator().isResponsibleFor(key)
                 && !this.checkpoints.memory().hasRoom(this.threads.keysInRanges().size());
     }
 
@@ -201,12 +198,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
             this.member.gate().forward();
             this.member.view().post(new CoordinatorInput.Drain(true));
         }
-        if (input instanceof CoordinatorInput.ChildExited exited) {
-            this.deletions.exited(exited.key(), () -> this.member.view().post(input));
-        }
-        else {
-            this.member.view().post(input);
-        }
+        this.member.view().post(input);
     }
 
     /**
@@ -231,10 +223,6 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
 
     ChildThreads threads() {
         return this.threads;
-    }
-
-    RecordDeletions deletions() {
-        return this.deletions;
     }
 
     Drain drain() {

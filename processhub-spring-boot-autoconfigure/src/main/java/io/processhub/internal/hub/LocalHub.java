@@ -320,7 +320,7 @@ public final class LocalHub implements Hub {
     @Override
     public CompletableFuture<Void> move(ChildKey key, MemberId target) {
         return guard(this.run.hosting().entityRequests().move(key, target),
-                (moved) -> (moved.equals(key) || this.run.member().locator().isInRange(key)
+                (moved) -> (moved.equals(key) || EntityKeys.isEntity(key)
                         && EntityKeys.isEntity(moved) && EntityRanges.of(moved).equals(EntityRanges.of(key)))
                         && !target.equals(localMember().id()),
                 "move()");

@@ -20,9 +20,9 @@ import io.processhub.internal.message.MessagePoller;
 import io.processhub.internal.message.MessagePurge;
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
 import io.processhub.internal.protocol.Ending;
-import io.processhub.internal.range.RangeConversion;
 import io.processhub.internal.range.RangeResumer;
 import io.processhub.internal.range.RangeStarter;
+import io.processhub.internal.range.UndefinedRanges;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
@@ -68,7 +68,7 @@ final class PeriodicWork {
 
     private final WorkProgress progress;
 
-    private final Job conversion;
+    private final Job undefinedRanges;
 
     /** Retries and timeouts of calls must not wait for a scan of all entities. */
     private final Scheduler callScheduler;
@@ -98,11 +98,11 @@ final class PeriodicWork {
         this.host = hosting.threads().host();
         this.entityRequests = hosting.entityRequests();
         this.entities = new Entities(
-                (key) -> hosting.threads().isAlive(key) || member.view().records().find(key).isPresent(),
+                hosting.threads()::isAlive,
                 (key) -> calling.calls().call(key, Reactivation.ACTIVATE, new Object[0], ChildClient.TIMEOUT),
-                (key) -> member.locator().pollsFor(key) && !hosting.delivery().erasures().holds(key),
+                (key) -> member.locator().isResponsibleFor(key) && !hosting.delivery().erasures().holds(key),
                 member.background(), setup.types(), setup.states());
-        this.messages = hosting.delivery().createPoller(member.locator()::pollsFor);
+        this.messages = hosting.delivery().createPoller(member.locator()::isResponsibleFor);
         this.progress = new WorkProgress(member, hosting.delivery().stalls(), this.host.timers(), this.entities);
         this.states = new StateMaintenance(hosting.threads(), hosting.ranges(), hosting.checkpoints(), setup.types(),
                 setup.cluster()::isMerging,
@@ -110,8 +110,9 @@ final class PeriodicWork {
         this.undefinedTypes = new UndefinedTypes(setup.states().store(), setup.states().entities().clock(),
                 member.view().records(), () -> member.view().knowsAllNodes() ? member.view().members() : List.of(),
                 member.locator()::isUndefined);
-        this.conversion = Job.onDemand(Job.TICK, "convert the ranges", conversion()::convert)
-            .orEvery(SECOND)
+        this.undefinedRanges = Job.onDemand(Job.TICK, "stop the ranges of removed types", undefinedRanges()::stop)
+            // A merge can deliver the records after the members have changed.
+            .orEvery(Duration.ofMinutes(1))
             .blocking();
     }
 
@@ -157,10 +158,10 @@ final class PeriodicWork {
         // A member without entity types still has to stop the ranges of a removed type.
         BooleanSupplier used = () -> !types.isEmpty() || view.records().hasSeenEntities();
         startWhen(used, this.hosting.ranges().job());
-        startWhen(used, this.conversion);
+        startWhen(used, this.undefinedRanges);
         if (!types.isEmpty() && this.host.lease().isRequired()) {
             RangeStarter starter = new RangeStarter(types, view.records(),
-                    () -> this.member.isReady() && view.settings().usesRanges() && view.knowsAllNodes()
+                    () -> this.member.isReady() && view.knowsAllNodes()
                             && !view.isRedistributing(),
                     this.member.locator()::ownedOf, this.member.requests()::activate);
             start(Job.onDemand(Job.TICK, "start the remaining ranges", starter::startNext).orEvery(SECOND).blocking());
@@ -188,7 +189,7 @@ final class PeriodicWork {
         TransactionalStore database = this.setup.states().store().database();
         if (database != null) {
             this.progress.watchMessages(poll("poll the stored messages", this.messages));
-            poll("delete expired messages and keys", new MessagePurge(database, this.member.locator()::pollsFor));
+            poll("delete expired messages and keys", new MessagePurge(database, this.member.locator()::isResponsibleFor));
             this.hosting.delivery().jobs().forEach(this::start);
         }
         poll("search for stored types that no member defines", this.undefinedTypes);
@@ -227,7 +228,7 @@ final class PeriodicWork {
             this.lacksTypes = !current.stream()
                 .flatMap((other) -> other.application().types().stream())
                 .allMatch((type) -> type.isEmpty() || this.member.self().knows(type));
-            this.conversion.wake();
+            this.undefinedRanges.wake();
             this.hosting.ranges().job().wake();
             this.entityRequests.directory().counts().job().runWithin(Job.TICK);
         }
@@ -280,12 +281,11 @@ final class PeriodicWork {
                 });
     }
 
-    private RangeConversion conversion() {
+    private UndefinedRanges undefinedRanges() {
         HubView view = this.member.view();
-        return new RangeConversion(this.entityRequests.ranges().rules(), this.host.types()::worksUncalled,
-                this.host.checkpoints().store().memory(), () -> view.quorum().held() && view.knowsAllNodes(),
-                (keys) -> this.member.requests().stopUnchecked(keys, Ending.BY_HUB),
-                this.entityRequests.reactivation());
+        return new UndefinedRanges(this.entityRequests.ranges().rules(),
+                () -> view.quorum().held() && view.knowsAllNodes(),
+                (keys) -> this.member.requests().stopUnchecked(keys, Ending.BY_HUB));
     }
 
     /**

@@ -43,10 +43,10 @@ public record StatusOverlayRegistry(MemberId self, RegistryView view, SortedReco
      * Return the record of a child, even a stopped one, or {@code null} if none exists.
      */
     public @Nullable ChildRecord row(ChildKey key) {
-        ChildRecord row = this.view.get(key);
-        if (this.entities.locator().isInRange(key)) {
-            return this.entities.find(key).orElse(row);
+        if (EntityKeys.isEntity(key)) {
+            return this.entities.find(key).orElse(null);
         }
+        ChildRecord row = this.view.get(key);
         return (row == null || this.upToDate.getAsBoolean()) ? row : overlay(row);
     }
 
@@ -62,7 +62,7 @@ public record StatusOverlayRegistry(MemberId self, RegistryView view, SortedReco
     public Map<ChildKey, Optional<ChildRecord>> findEntities(Collection<ChildKey> keys) {
         Map<ChildKey, Optional<ChildRecord>> found = new ConcurrentHashMap<>();
         keys.stream()
-            .filter((key) -> !this.entities.locator().isInRange(key))
+            .filter((key) -> !EntityKeys.isEntity(key))
             .forEach((key) -> found.put(key, this.view.find(key)));
         this.entities
             .manage(EntityMessage.Action.FIND, keys.stream().filter((key) -> !found.containsKey(key)).toList(),

@@ -71,7 +71,7 @@ final class WorkProgress {
                         && (this.timers.hasWaitingAlarm()
                                 || alarmPoll == null && this.entities.alarms().overdue().isPositive()),
                 this.timers.failedActivation().get());
-        this.messages.check(ready, this.member.locator()::pollsFor, messagePoll);
+        this.messages.check(ready, this.member.locator()::isResponsibleFor, messagePoll);
     }
 
     private static void update(Stall stall, boolean waiting, @Nullable String cause) {

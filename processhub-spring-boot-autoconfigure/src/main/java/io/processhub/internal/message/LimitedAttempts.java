@@ -99,7 +99,7 @@ final class LimitedAttempts implements TurnExecutor {
         this.activity.admit(message);
         ChildMailbox mailbox = this.receivers.open(receiver);
         if (mailbox == null && !this.receivers.isLocal(receiver)) {
-            // Without ranges, the entity may have been activated on another member.
+            // The receiver has moved to another member meanwhile.
             offerAgain(receiver, type, List.of(lane));
             return TurnState.EMPTY;
         }

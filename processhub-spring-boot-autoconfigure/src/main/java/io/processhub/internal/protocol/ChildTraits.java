@@ -7,22 +7,21 @@ import io.processhub.ChildKey;
  * key, so that every node knows them even if it does not have the child's class.
  *
  * @param startsOnDemand whether any call starts the child
- * @param hasTransientRecord whether the registry record exists only while the child runs
  * @param stateOutlivesRecord whether the state is retained when the record is removed
  * @param neverOverlaps whether there is one instance under every strategy, even during a
  * move
  * @param reservedEpochs how many epochs after its own a claim may use
  */
-public record ChildTraits(boolean startsOnDemand, boolean hasTransientRecord, boolean stateOutlivesRecord,
+public record ChildTraits(boolean startsOnDemand, boolean stateOutlivesRecord,
         boolean neverOverlaps, int reservedEpochs) {
 
-    private static final ChildTraits ORDINARY = new ChildTraits(false, false, false, false, 0);
+    private static final ChildTraits ORDINARY = new ChildTraits(false, false, false, 0);
 
-    private static final ChildTraits SCHEDULE = new ChildTraits(false, false, false, true, 0);
+    private static final ChildTraits SCHEDULE = new ChildTraits(false, false, true, 0);
 
-    private static final ChildTraits ENTITY = new ChildTraits(true, true, true, true, 0);
+    private static final ChildTraits ENTITY = new ChildTraits(true, true, true, 0);
 
-    private static final ChildTraits RANGE = new ChildTraits(true, false, true, true, EntityRanges.EPOCHS);
+    private static final ChildTraits RANGE = new ChildTraits(true, true, true, EntityRanges.EPOCHS);
 
     public static ChildTraits of(ChildKey key) {
         if (EntityRanges.isRange(key)) {

@@ -45,12 +45,9 @@ public final class DurableRecords {
         return "false".equals(spec.metadata().get(DURABLE));
     }
 
-    /**
-     * Return whether a record belongs in the durable store. That of an entity does not,
-     * because it exists only while the entity is active.
-     */
+    /** Return whether a record belongs in the durable store. */
     public static boolean isDurable(ChildRecord row) {
-        return !ChildTraits.of(row.key()).hasTransientRecord() && !isMarked(row.spec());
+        return !isMarked(row.spec());
     }
 
     /**

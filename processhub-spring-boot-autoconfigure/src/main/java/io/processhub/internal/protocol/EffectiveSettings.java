@@ -49,7 +49,7 @@ public final class EffectiveSettings {
         this.own = own;
         this.followed = own.values();
         this.ownStrategies = strategies;
-        this.strategies = strategies.withRanges();
+        this.strategies = strategies;
         introduce();
     }
 
@@ -95,14 +95,6 @@ public final class EffectiveSettings {
      */
     public boolean signals(Role role) {
         return this.ownStrategies.redundancy().signals(role) || this.strategies.redundancy().signals(role);
-    }
-
-    /**
-     * Return whether entities run within {@link EntityRanges}. Otherwise, each has its
-     * own record.
-     */
-    public boolean usesRanges() {
-        return this.strategies.usesRanges();
     }
 
     /**
@@ -183,7 +175,7 @@ public final class EffectiveSettings {
             return;
         }
         this.followed = theirs;
-        this.strategies = (theirs.equals(this.own.values()) ? this.ownStrategies : read(theirs, oldest)).withRanges();
+        this.strategies = theirs.equals(this.own.values()) ? this.ownStrategies : read(theirs, oldest);
     }
 
     private OwnerStrategies read(Map<String, String> theirs, Member oldest) {

@@ -29,9 +29,6 @@ public record Ending(ChildEnding.Outcome outcome, String detail) {
     /** A stop that the hub decided on by itself. */
     public static final Ending BY_HUB = stoppedBy("hub");
 
-    /** The deletion of an entity that would run again if its record returned. */
-    public static final Ending DELETED = stoppedBy("deletion");
-
     /** Precedes the name of a child source that has stopped a child. */
     public static final String SOURCE_PREFIX = "source ";
 
@@ -67,15 +64,14 @@ public record Ending(ChildEnding.Outcome outcome, String detail) {
     }
 
     /**
-     * Return the spec with this ending. An entity's spec is left unchanged unless it was
-     * deleted, because an entity outlives its activations.
+     * Return the spec with this ending.
      * @param claim the claim under which the child ended, if any
      */
     ChildSpec addTo(ChildSpec spec, @Nullable Claim claim) {
         boolean retained = this.outcome != ChildEnding.Outcome.STOPPED
                 && CONFIGURATION.equals(spec.metadata().get(ChildSource.METADATA));
         ChildSpec marked = retained ? spec.metadata(RETAINED, "true") : spec;
-        return ChildTraits.of(spec.key()).hasTransientRecord() && !equals(DELETED) ? spec : marked.metadata(METADATA,
+        return marked.metadata(METADATA,
                 this.outcome + "\n" + ((claim != null) ? claim.member().value() : "") + "\n" + this.detail);
     }
 
@@ -95,11 +91,6 @@ public record Ending(ChildEnding.Outcome outcome, String detail) {
                     (outcome == ChildEnding.Outcome.FAILED) ? lines[2] : null,
                     (outcome == ChildEnding.Outcome.STOPPED) ? lines[2] : null, Instant.ofEpochMilli(row.removedAt()),
                     lines[1].isEmpty() ? null : new MemberId(lines[1])));
-    }
-
-    /** Return whether a spec's tombstone only marks the end of an activation. */
-    public static boolean isTransient(ChildSpec spec) {
-        return ChildTraits.of(spec.key()).hasTransientRecord() && !spec.metadata().containsKey(METADATA);
     }
 
     /**

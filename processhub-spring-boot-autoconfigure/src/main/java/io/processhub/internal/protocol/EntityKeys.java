@@ -1,6 +1,5 @@
 package io.processhub.internal.protocol;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
@@ -11,10 +10,8 @@ import io.processhub.Placement;
 import io.processhub.RestartPolicy;
 
 /**
- * Maps entities to children. An entity has the child ID {@code @entity/type/id}. It
- * normally runs within its {@linkplain EntityRanges range}. If the cluster cannot use
- * those, it is a range of one ID: a child with its own record, which completes when the
- * entity is passivated.
+ * Maps entities to children. An entity has the child ID {@code @entity/type/id}. It runs
+ * within its {@linkplain EntityRanges range}, and has no record in the registry.
  */
 public final class EntityKeys {
 
@@ -25,13 +22,6 @@ public final class EntityKeys {
      * that each activation inherits the state of the previous one.
      */
     public static final long START_ID = 0;
-
-    /**
-     * How long a member's copy of the registry retains the record of a passivated entity.
-     * The record only has to outlast updates that are still in flight. If a delayed
-     * update does reactivate the entity, the entity is simply passivated again.
-     */
-    public static final Duration TOMBSTONE_RETENTION = Duration.ofSeconds(5);
 
     static final RestartPolicy RESTART = RestartPolicy.DEFAULT.withMode(RestartPolicy.Mode.TRANSIENT);
 

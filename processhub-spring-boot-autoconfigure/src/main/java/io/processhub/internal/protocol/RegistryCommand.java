@@ -325,10 +325,9 @@ public sealed interface RegistryCommand {
                 return current;
             }
             List<Claim> claims = without(current, held);
-            // An earlier stop keeps its ending, but must not hide a deletion.
-            boolean ends = !current.isRemoved() || Ending.DELETED.equals(this.ending);
-            return changed(ends ? withEnding(current, this.ending, held) : current, current.epoch(), claims,
-                    current.isRemoved() ? current.removedAt() : this.now);
+            // An earlier stop keeps its ending.
+            return current.isRemoved() ? changed(current, current.epoch(), claims, current.removedAt())
+                    : changed(withEnding(current, this.ending, held), current.epoch(), claims, this.now);
         }
 
     }

@@ -190,7 +190,7 @@ public sealed interface VotingMessage extends Message {
      * The member for which a child is reserved ({@code null} if the child was released)
      * and the highest epoch granted.
      *
-     * @param releasedBy the last holder of a released range or entity
+     * @param releasedBy the last holder of a released range
      */
     record Grant(ChildKey key, long epoch, @Nullable MemberId holder, @Nullable MemberId releasedBy) {
 

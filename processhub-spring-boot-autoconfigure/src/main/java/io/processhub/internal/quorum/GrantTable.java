@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <em>holder</em>, which is the member for which the child is or was last reserved. A
  * holder proves that it is alive by sending lease requests. Its children may be granted
  * to other members once it has been silent for longer than
- * {@link LeaseTimes#reservationTimeout()}, but never earlier. The same applies between
- * {@linkplain GrantOverlaps overlapping} children.
+ * {@link LeaseTimes#reservationTimeout()}, but never earlier.
  * <p>
  * Under an arbiter, a voter can renew its lease without sending a request. Its children
  * are therefore reserved for as long as it is a voter, and for that timeout afterward.
@@ -36,8 +36,6 @@ public final class GrantTable {
     private final Map<ChildKey, GrantEntry> entries = new LinkedHashMap<>();
 
     private final Map<MemberId, Holder> holders = new LinkedHashMap<>();
-
-    private final GrantOverlaps overlaps = new GrantOverlaps(this.entries);
 
     private long floor;
 
@@ -91,10 +89,9 @@ public final class GrantTable {
         if (request.sequence() > holder(request.requester()).withdrawn) {
             request.grants().forEach((key, epoch) -> {
                 if (!grant(key, epoch, request, now)) {
-                    long highest = Math.max(epochOf(key), this.overlaps.highestEpoch(key, request.holder()));
+                    long highest = Math.max(epochOf(key), reservedEpoch(key, request.holder()));
                     GrantEntry entry = this.entries.get(key);
-                    long wait = Math.max(Math.max(millisLeft(entry, now), activeMillisLeft(entry, request, now)),
-                            overlapMillisLeft(key, request.holder(), now));
+                    long wait = Math.max(millisLeft(entry, now), activeMillisLeft(entry, request, now));
                     refused.put(key, new VotingMessage.GrantRejection(Math.max(this.floor, highest), wait));
                 }
             });
@@ -106,8 +103,7 @@ public final class GrantTable {
     }
 
     private boolean grant(ChildKey key, long epoch, VotingMessage.GrantRequest request, Instant now) {
-        if (epoch <= this.floor || isOvertaken(key, request.holder(), epoch)
-                || overlapMillisLeft(key, request.holder(), now) > 0) {
+        if (epoch <= this.floor || epoch <= reservedEpoch(key, request.holder())) {
             return false;
         }
         GrantEntry entry = this.entries.get(key);
@@ -135,44 +131,25 @@ public final class GrantTable {
         return entry;
     }
 
+    /** Store an entry. Another member's grant is checked again at its next renewal. */
     private void put(ChildKey key, GrantEntry entry) {
         GrantEntry old = this.entries.put(key, entry);
-        if (old == null) {
-            this.overlaps.added(key);
-        }
-        contest(key, old, entry.holder);
-        contestOverlaps(key, entry.holder);
-    }
-
-    private void contestOverlaps(ChildKey key, MemberId holder) {
-        this.overlaps.of(key).forEach((other) -> contest(other, this.entries.get(other), holder));
-    }
-
-    /** Check another member's grant again at its next renewal. */
-    private void contest(ChildKey key, @Nullable GrantEntry old, MemberId holder) {
-        GrantEntry held = (old == null || old.free || old.isOf(holder)) ? null : old.held();
+        GrantEntry held = (old == null || old.free || old.isOf(entry.holder)) ? null : old.held();
         if (held != null) {
             holder(held.holder).contested.put(key, held.epoch);
         }
     }
 
-    /** Return whether another member has an overlapping grant that is not older. */
-    private boolean isOvertaken(ChildKey key, MemberId holder, long epoch) {
-        return epoch <= this.overlaps.highestEpoch(key, holder);
-    }
-
-    /** Return the time until the overlapping reservations of other members expire. */
-    long overlapMillisLeft(ChildKey key, MemberId holder, Instant now) {
-        long left = 0;
-        for (ChildKey other : this.overlaps.of(key)) {
-            GrantEntry entry = this.entries.get(other);
-            left = (entry == null || entry.isOf(holder)) ? left : Math.max(left, millisLeft(entry, now));
+    /**
+     * Return the highest epoch that other members may have used for the entities of a
+     * range, or 0 if there is none.
+     */
+    long reservedEpoch(ChildKey key, MemberId ignored) {
+        GrantEntry entry = EntityRanges.isRange(key) ? this.entries.get(key) : null;
+        while (entry != null && entry.isOf(ignored)) {
+            entry = entry.before;
         }
-        return left;
-    }
-
-    GrantOverlaps overlaps() {
-        return this.overlaps;
+        return (entry == null) ? 0 : ChildTraits.lastEpoch(key, entry.epoch);
     }
 
     /**
@@ -365,7 +342,7 @@ public final class GrantTable {
             }
             return true;
         }
-        if (epoch <= this.floor || isOvertaken(key, holder, epoch)) {
+        if (epoch <= this.floor || epoch <= reservedEpoch(key, holder)) {
             return false;
         }
         GrantEntry named = (own == null) ? null : own.under(epoch);
@@ -449,7 +426,7 @@ public final class GrantTable {
         this.entries.forEach((key, top) -> {
             for (GrantEntry entry = top; entry != null; entry = entry.before) {
                 all.add(new VotingMessage.Grant(key, entry.epoch, entry.free ? null : entry.holder,
-                        (entry.free && GrantOverlaps.mayOverlap(key)) ? entry.holder : null));
+                        (entry.free && EntityRanges.isRange(key)) ? entry.holder : null));
             }
         });
         return all;
@@ -487,39 +464,11 @@ public final class GrantTable {
         this.entries.entrySet()
             .removeIf((entry) -> !entry.getValue().isHeld() && entry.getValue().since.isBefore(before)
                     && !known.test(entry.getKey()));
-        this.overlaps.purge();
         Set<MemberId> needed = new HashSet<>();
         this.entries.values().forEach((entry) -> needed.add(entry.holder));
         this.holders.entrySet()
             .removeIf((holder) -> !needed.contains(holder.getKey())
                     && later(holder.getValue().renewedAt, holder.getValue().activeUntil).isBefore(before));
-    }
-
-    /**
-     * Purge the entities that are no longer known and may be granted to any member. Only
-     * their epochs are lost, and an entity's store rejects an outdated epoch. A member
-     * that has not released such an entity must list all its children again, because this
-     * voter would otherwise confirm a grant that it no longer reserves.
-     */
-    public void purgeEntities(Instant now, Predicate<ChildKey> known) {
-        Predicate<ChildKey> passivated = (key) -> isPassivated(key, now) && !known.test(key);
-        for (ChildKey key : this.entries.keySet().stream().filter(passivated).toList()) {
-            for (GrantEntry entry = this.entries.remove(key); entry != null; entry = entry.before) {
-                if (!entry.free) {
-                    holder(entry.holder).version = -1;
-                }
-            }
-        }
-
-        for (Holder holder : this.holders.values()) {
-            if (holder.contested.keySet().removeIf(passivated)) {
-                holder.version = -1;
-            }
-        }
-    }
-
-    private boolean isPassivated(ChildKey key, Instant now) {
-        return ChildTraits.of(key).hasTransientRecord() && millisLeft(this.entries.get(key), now) == 0;
     }
 
 }

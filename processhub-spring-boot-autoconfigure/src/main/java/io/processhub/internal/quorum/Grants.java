@@ -12,12 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.Term;
@@ -196,7 +194,7 @@ public final class Grants {
     }
 
     private long floor(ChildKey key, MemberId holder) {
-        return Math.max(Math.max(this.floors.getOrDefault(key, 0L), this.table.overlaps().highestEpoch(key, holder)),
+        return Math.max(Math.max(this.floors.getOrDefault(key, 0L), this.table.reservedEpoch(key, holder)),
                 this.voting.floor());
     }
 
@@ -232,15 +230,6 @@ public final class Grants {
             }
         }
         this.used.clear();
-    }
-
-    /**
-     * Forget the rejections of passivated entities, which remain if the quorum was
-     * missing when they were last checked.
-     */
-    public void purgeEntities(Predicate<ChildKey> known) {
-        this.floors.keySet()
-            .removeIf((key) -> ChildTraits.of(key).hasTransientRecord() && mayRequest(key) && !known.test(key));
     }
 
     /**

@@ -21,13 +21,11 @@
  * again only after it has read the grants of the other voters, and after all leases that
  * it may have confirmed before the restart have expired.
  *
- * <h2>Overlapping children</h2>
+ * <h2>Ranges</h2>
  * <p>
- * A range of entities ({@code protocol.EntityRanges}) is a child like any other. While
- * the distribution strategy changes, members also request single entities. A voter
- * therefore never grants a range while it reserves one of its entities for another
- * member, or the reverse, and the later grant must exceed every epoch of the earlier one
- * ({@link GrantOverlaps}).
+ * A range of entities ({@code protocol.EntityRanges}) is a child like any other, except
+ * that its grant also covers the epochs of its entities. The grant of the next holder
+ * must exceed all of them.
  *
  * <h2>Using an arbiter</h2>
  * <p>

@@ -126,8 +126,7 @@ public final class EntityCounts {
             this.sent = status;
             this.repeatAt = Time.after(REPETITION);
             this.members.stream()
-                .filter((member) -> !member.id().equals(this.rules.self())
-                        && (this.rules.usesRanges().getAsBoolean() || this.received.containsKey(member.id())))
+                .filter((member) -> !member.id().equals(this.rules.self()))
                 .forEach((member) -> this.cluster.send(member.node(), status));
         }
     }

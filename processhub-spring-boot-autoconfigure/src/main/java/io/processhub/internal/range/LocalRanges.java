@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
-import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.internal.child.ChildHost;
@@ -28,8 +27,6 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.Job;
-import io.processhub.internal.runtime.Threads;
-import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
 /** The ranges that run on this member. Thread-safe; never blocks. */
@@ -64,7 +61,10 @@ public final class LocalRanges {
      */
     public boolean execute(Effect effect) {
         return switch (effect) {
-            case Effect.StartChild start -> start(start);
+            case Effect.StartChild start when EntityRanges.isRange(start.spec().key()) -> {
+                start(start);
+                yield true;
+            }
             case Effect.PrepareChild(ChildSpec spec) when EntityRanges.isRange(spec.key()) -> {
                 signal(new CoordinatorInput.ChildPrepared(spec.key(), null));
                 yield true;
@@ -99,33 +99,13 @@ public final class LocalRanges {
         return range != null;
     }
 
-    private boolean start(Effect.StartChild start) {
+    private void start(Effect.StartChild start) {
         ChildKey key = start.spec().key();
-        Claim claim = start.claim();
-        if (EntityRanges.isRange(key)) {
-            RangeInstance range = new RangeInstance(start, this.ranges.get(key), this.environment);
-            this.ranges.put(key, range);
-            signal(new CoordinatorInput.ChildUp(key, claim.epoch(), claim.incarnation()));
-            range.writeSoon();
-            this.job.wake();
-            return true;
-        }
-        boolean declined = EntityKeys.isEntity(key)
-                && (rangeOf(key) != null || this.environment.threads().keysInRanges().contains(key)
-                        || !this.environment.rules().mayRunAlone(key));
-        if (declined) {
-            signal(new CoordinatorInput.ChildExited(key, claim.epoch(), claim.incarnation(),
-                    new ExitReason.Completed()));
-            // A new start is repeated by its caller, which may be deleting the entity.
-            if (!start.requested() && (start.resumed() || rules().usesRanges().getAsBoolean())
-                    && this.environment.threads().host().types().worksUncalled(start.spec().type())) {
-                // The coordinator must not deliver a local call.
-                Threads.virtual("processhub-range").start(() -> {
-                    var _ = this.environment.reactivation().requestOnHolder(key);
-                });
-            }
-        }
-        return declined;
+        RangeInstance range = new RangeInstance(start, this.ranges.get(key), this.environment);
+        this.ranges.put(key, range);
+        signal(new CoordinatorInput.ChildUp(key, start.claim().epoch(), start.claim().incarnation()));
+        range.writeSoon();
+        this.job.wake();
     }
 
     private void signal(CoordinatorInput input) {

@@ -53,9 +53,6 @@ public final class RangeResumer implements DueWork.Source {
 
     @Override
     public void poll() {
-        if (!this.rules.usesRanges().getAsBoolean()) {
-            return;
-        }
         Predicate<ChildKey> running = (range) -> this.rules.view().find(range).isPresent();
         this.empty.removeIf(running);
         List<ChildKey> unknown = this.types.keySet()

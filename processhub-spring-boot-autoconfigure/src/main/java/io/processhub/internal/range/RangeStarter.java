@@ -47,7 +47,7 @@ public final class RangeStarter {
 
     /**
      * Create an instance.
-     * @param calm whether the cluster uses ranges, has a quorum and is not changing
+     * @param calm whether the cluster has a quorum and is not changing
      * @param owned selects the ranges that belong on this member
      */
     public RangeStarter(List<String> types, RegistryView view, BooleanSupplier calm,

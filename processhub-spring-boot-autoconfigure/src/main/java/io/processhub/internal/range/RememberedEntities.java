@@ -163,25 +163,6 @@ final class RememberedEntities {
         return (store instanceof StateQueries map) ? map.peek(range) : null;
     }
 
-    /**
-     * Remove entities from the list of a range that has no holder. This method blocks.
-     */
-    static void remove(StateStore store, ChildKey range, Set<ChildKey> entities) {
-        StoredState entry = peek(store, range);
-        while (entry != null && !Collections.disjoint(entities, decode(entry.bytes()))) {
-            byte[] rest = encode(decode(entry.bytes()).stream().filter((entity) -> !entities.contains(entity)));
-            store.save(new StateClaim(range, entry.startId(), entry.epoch()), entry.version() + 1, rest)
-                .toCompletableFuture()
-                .join();
-            // The response does not show which of two writers of a version has won.
-            StoredState after = peek(store, range);
-            if (after != null && !after.isNewerThan(entry)) {
-                throw new IllegalStateException("The state map has not stored the list of range " + range);
-            }
-            entry = after;
-        }
-    }
-
     private static byte[] encode(Stream<ChildKey> entities) {
         return ValueJson.PLAIN.write(entities.map(ChildKey::value).toArray(String[]::new), String[].class)
             .getBytes(StandardCharsets.UTF_8);

@@ -23,7 +23,6 @@ import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.MemberId;
 import io.processhub.internal.distribution.TextHash;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Pauses;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +123,7 @@ public final class RegistryView implements Hub.Registry {
         return this.changes;
     }
 
-    /** Return whether this view has ever had the record of a range or an entity. */
+    /** Return whether this view has ever had the record of a range. */
     public boolean hasSeenEntities() {
         return this.seenEntities;
     }
@@ -187,7 +186,7 @@ public final class RegistryView implements Hub.Registry {
         }
         this.digest[bucket(key)] += fingerprint(row) - fingerprint(old);
         this.live += ((after == null) ? 0 : 1) - ((before == null) ? 0 : 1);
-        this.seenEntities |= after != null && (EntityRanges.isRange(key) || EntityKeys.isEntity(key));
+        this.seenEntities |= after != null && EntityRanges.isRange(key);
         reindex(this.byTag, key, (before == null) ? Set.of() : before.spec().tags(),
                 (after == null) ? Set.of() : after.spec().tags());
         reindex(this.byMetadata, key, metadata(before), metadata(after));

@@ -16,7 +16,6 @@ import io.processhub.Member;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Ending;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
@@ -230,12 +229,7 @@ public final class Synchronizer {
     }
 
     private boolean isExpired(ChildRecord row, Instant before) {
-        if (!row.isSettled() || Ending.isRetained(row.spec())) {
-            return false;
-        }
-        Instant limit = Ending.isTransient(row.spec()) ? this.member.now().minus(EntityKeys.TOMBSTONE_RETENTION)
-                : before;
-        return row.removedAt() < limit.toEpochMilli();
+        return row.isSettled() && !Ending.isRetained(row.spec()) && row.removedAt() < before.toEpochMilli();
     }
 
     private void evictTombstones() {
@@ -248,8 +242,6 @@ public final class Synchronizer {
         });
         expired.forEach(this.view::evict);
         this.retention.expire(this.updates.stoppedStarts());
-        this.quorum.table().purgeEntities(this.member.now(), (key) -> this.view.get(key) != null);
-        this.quorum.grants().purgeEntities((key) -> this.view.get(key) != null);
         this.quorum.table().purge(before, (key) -> this.view.get(key) != null);
     }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import stored10.StoredKept;
 import stored11.StoredOwner;
+import stored11.StoredRecords;
 import stored4.StoredStates;
 import stored4.StoredStates.WalletApi;
 import stored7.StoredGroups;
@@ -179,6 +180,26 @@ class ReleasedMessagesClusterTest {
                     assertThat(hub.client(StoredOwner.DeskApi.class, "desk").order(0)).isEqualTo(7);
                     assertThat(hub.entity(StoredOwner.TillApi.class, "till Ü").sell(0)).isEqualTo(30);
                 }
+            }
+        }
+    }
+
+    @Tag("extended")
+    @Test
+    void entitiesThatWereActiveUnderBoundedLoadContinueInRanges() {
+        try (TestDatabase server = TestDatabase.postgres()) {
+            upgrade("fc203021-bounded-load", server.database());
+            try (ClusterTestKit kit = TestApplications.kit(StoredRecords.class)
+                .clock(new TestClock(Instant.parse("2027-01-08T13:00:00Z")))
+                .properties("spring.datasource.url=" + server.url(), "processhub.hub-id=stored",
+                        "processhub.preset=database", "processhub.distribution.strategy=bounded-load")
+                .start(1)) {
+                List.of("alarm Ü", "message").forEach((id) -> kit.awaitActive(StoredRecords.MeterApi.class, id));
+                await().untilAsserted(() -> assertThat(List.of("plain", "alarm Ü", "message"))
+                    .map((id) -> kit.hub().entity(StoredRecords.MeterApi.class, id).add(0))
+                    .containsExactly(7L, 107L, 37L));
+                assertThat(kit.hub().entity(StoredRecords.MeterApi.class, "plain", CallOptions.idempotent("first")).add(7))
+                    .isEqualTo(7);
             }
         }
     }

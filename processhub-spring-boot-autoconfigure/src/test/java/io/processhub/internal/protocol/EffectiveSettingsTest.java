@@ -58,9 +58,9 @@ class EffectiveSettingsTest {
         assertThat(meet(B, Map.of("strategy", "ring", "nodes", "32"))).singleElement()
             .asString()
             .contains("nodes is 64 here and 32 on " + B.name());
-        assertThat(this.effectiveSettings.strategies()).isEqualTo(this.others.withRanges());
+        assertThat(this.effectiveSettings.strategies()).isEqualTo(this.others);
         assertThat(meet(B.withStatus(Member.Status.DRAINING), Map.of("strategy", "ring", "nodes", "32"))).isEmpty();
-        assertThat(this.effectiveSettings.strategies()).isEqualTo(this.own.withRanges());
+        assertThat(this.effectiveSettings.strategies()).isEqualTo(this.own);
     }
 
     @Test
@@ -68,7 +68,7 @@ class EffectiveSettingsTest {
         assertThat(meet(B, Map.of("strategy", "bean of b", "nodes", "64"))).hasSize(2)
             .anySatisfy((warning) -> assertThat(warning).contains("uses its own settings",
                     "there is no strategy bean of b"));
-        assertThat(this.effectiveSettings.strategies()).isEqualTo(this.own.withRanges());
+        assertThat(this.effectiveSettings.strategies()).isEqualTo(this.own);
     }
 
     @Test
@@ -82,7 +82,7 @@ class EffectiveSettingsTest {
     @Test
     void memberThatPublishesNoSettingsIsAssumedToAgree() {
         assertThat(meet(B, Map.of())).isEmpty();
-        assertThat(this.effectiveSettings.strategies()).isEqualTo(this.own.withRanges());
+        assertThat(this.effectiveSettings.strategies()).isEqualTo(this.own);
         assertThat(this.effectiveSettings.differences()).isEmpty();
     }
 

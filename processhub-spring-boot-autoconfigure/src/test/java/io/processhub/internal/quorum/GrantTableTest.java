@@ -26,9 +26,7 @@ class GrantTableTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
 
-    private static final ChildKey ENTITY = EntityKeys.of("wallet", "a");
-
-    private static final ChildKey RANGE = EntityRanges.of(ENTITY);
+    private static final ChildKey RANGE = EntityRanges.of(EntityKeys.of("wallet", "a"));
 
     private static final MemberId ANN = new MemberId("ann#1");
 
@@ -219,22 +217,6 @@ class GrantTableTest {
         assertThat(this.table.all()).isEmpty();
     }
 
-    @Test
-    void anUnknownEntityIsPurgedOnceItsHolderIsSilentAndTheHolderMustListItAgain() {
-        ChildKey entity = EntityKeys.of("wallet", "42");
-        renew(ANN, Map.of(entity, 5L, KEY, 5L));
-        this.table.purgeEntities(this.now, (_) -> false);
-        this.now = this.now.plus(RESERVATION_TIMEOUT);
-        this.table.purgeEntities(this.now, (_) -> true);
-        assertThat(this.table.holderOf(entity)).isEqualTo(ANN);
-        this.table.purgeEntities(this.now, (_) -> false);
-        assertThat(this.table.all()).extracting(VotingMessage.Grant::key).containsExactly(KEY);
-        assertThat(this.table.renew(new VotingMessage.LeaseRequest(ANN, "", ++this.sequence, Term.NONE, null, 0, 0,
-                Map.of(), Duration.ofSeconds(1), Duration.ZERO, false), this.now))
-            .as("response to a request that lists only changes")
-            .isNull();
-    }
-
     private boolean grants(GrantTable voter, MemberId holder, ChildKey key, long epoch) {
         return voter
             .grant(new VotingMessage.GrantRequest(holder, "", ++this.sequence, Term.NONE, null, holder,
@@ -243,44 +225,23 @@ class GrantTableTest {
     }
 
     @Test
-    void rangeIsNotGrantedWhileAnotherMemberHoldsOneOfItsEntities() {
-        renew(ANN, Map.of(ENTITY, 5L));
-        assertThat(grants(this.table, BOB, RANGE, 6)).isFalse();
-        renew(ANN, Map.of(ENTITY, 0L));
-        assertThat(grants(this.table, BOB, RANGE, 5)).isFalse();
-        assertThat(grants(this.table, BOB, RANGE, 6)).isTrue();
-    }
-
-    @Test
     void successorExceedsEveryEpochThatTheHolderOfARangeMayHaveUsed() {
         long last = 5L + EntityRanges.EPOCHS;
         renew(ANN, Map.of(RANGE, 5L));
         this.now = this.now.plus(RESERVATION_TIMEOUT);
-        assertThat(grants(this.table, BOB, ENTITY, last)).isFalse();
         assertThat(grants(this.table, BOB, RANGE, last)).isFalse();
-        assertThat(grants(this.table, BOB, ENTITY, last + 1)).isTrue();
-        assertThat(renew(ANN, Map.of(ENTITY, last))).containsOnlyKeys(RANGE, ENTITY);
+        assertThat(grants(this.table, BOB, RANGE, last + 1)).isTrue();
+        assertThat(renew(ANN, Map.of(RANGE, last))).containsOnlyKeys(RANGE);
     }
 
     @Test
-    void newVoterConfirmsTheEntitiesOfAReleasedRangeOnlyForItsLastHolder() {
+    void newVoterGrantsTheEpochsOfAReleasedRangeOnlyToItsLastHolder() {
         renew(ANN, Map.of(RANGE, 5L));
         renew(ANN, Map.of(RANGE, 0L));
         GrantTable reader = new GrantTable(RESERVATION_TIMEOUT);
         reader.merge(this.table.all(), this.now);
-        assertThat(grants(reader, BOB, ENTITY, 6)).isFalse();
-        assertThat(grants(reader, ANN, ENTITY, 6)).isTrue();
-    }
-
-    @Test
-    void newVoterConfirmsARangeDespiteThePassivatedEntitiesOfItsHolder() {
-        renew(ANN, Map.of(RANGE, 5L, ENTITY, 6L));
-        renew(ANN, Map.of(ENTITY, 0L));
-        GrantTable reader = new GrantTable(RESERVATION_TIMEOUT);
-        reader.merge(this.table.all(), this.now);
-        assertThat(reader.renew(new VotingMessage.LeaseRequest(ANN, "", 1, Term.NONE, null, 1, -1, Map.of(RANGE, 5L),
-                Duration.ofSeconds(1), Duration.ZERO, false), this.now))
-            .isEmpty();
+        assertThat(grants(reader, BOB, RANGE, 6)).isFalse();
+        assertThat(grants(reader, ANN, RANGE, 6)).isTrue();
     }
 
 }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.call.HubCalls;
@@ -13,26 +12,21 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.HubCommand;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.state.StateSettings;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.aop.MethodBeforeAdvice;
-import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Shows that the hub's queued activations do not bring back a deleted entity, whether it
- * runs in a range or under its own record.
+ * Shows that the hub's queued activations do not bring back a deleted entity.
  */
 @Tag("entities")
 @Tag("extended")
@@ -52,46 +46,6 @@ class QueuedActivationClusterTest {
                 }
             }
         }
-    }
-
-    @Test
-    void recordRemainsUntilTheEntityIsOffTheListOfItsFormerRange() {
-        try (ClusterTestKit cluster = start("bounded-load")) {
-            TestMember member = cluster.members().getFirst();
-            LocalHub local = member.bean(LocalHub.class);
-            ChildKey listed = key("listed");
-            List.of("listed", "witness").forEach((id) -> member.hub().entity(Notes.SubscriberApi.class, id).append(1));
-            CompletableFuture<Boolean> response = new CompletableFuture<>();
-            AtomicBoolean blocked = blockNextListAccess(member, response);
-
-            CompletableFuture<?> deletion = member.hub().deleteEntity(Notes.SubscriberApi.class, "listed");
-            try {
-                await().until(() -> blocked.get() && !local.alive().contains(listed));
-                member.hub().deleteEntity(Notes.SubscriberApi.class, "witness").join();
-                await().until(() -> local.ownership().registry().find(key("witness")).isEmpty());
-                assertThat(deletion).isNotDone();
-                assertThat(local.ownership().registry().find(listed)).isPresent();
-            }
-            finally {
-                response.complete(true);
-            }
-            deletion.join();
-            await().until(() -> local.ownership().registry().find(listed).isEmpty());
-        }
-    }
-
-    private static AtomicBoolean blockNextListAccess(TestMember member, CompletableFuture<Boolean> response) {
-        AtomicBoolean blocked = new AtomicBoolean();
-        Object map = ReflectionTestUtils.getField(member.bean(StateSettings.class).store().memory(), "map");
-        MethodBeforeAdvice block = (_, _, _) -> {
-            if (Thread.currentThread().getName().startsWith("processhub-range") && !blocked.getAndSet(true)) {
-                response.join();
-            }
-        };
-        ProxyFactory hazelcast = new ProxyFactory(ReflectionTestUtils.getField(map, "hazelcast"));
-        hazelcast.addAdvice(block);
-        ReflectionTestUtils.setField(map, "hazelcast", hazelcast.getProxy());
-        return blocked;
     }
 
     private static ClusterTestKit start(String strategy) {

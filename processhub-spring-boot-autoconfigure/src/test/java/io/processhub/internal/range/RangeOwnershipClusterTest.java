@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
@@ -16,17 +15,13 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.CallOptions;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.ErasureSelector;
 import io.processhub.Hook;
 import io.processhub.HookRegistry;
-import io.processhub.Hub;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Scope;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
-import io.processhub.internal.state.StateSettings;
-import io.processhub.internal.store.StateStore;
 import io.processhub.support.H2Databases;
 import io.processhub.support.NetworkDelay;
 import io.processhub.support.TestApplications;
@@ -40,7 +35,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.util.function.ThrowingSupplier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -249,105 +243,22 @@ class RangeOwnershipClusterTest {
         await().until(() -> other.runs(neighborId));
     }
 
-    @Tag("long")
     @Test
-    void convertedEntitiesWaitInTheListsOfTheirRanges() {
-        try (ClusterTestKit changing = TestApplications.kit(Notes.class)
-            .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc",
-                    "processhub.distribution.strategy=bounded-load")
-            .start(1)) {
-            List<String> ids = IntStream.range(0, 300).mapToObj((i) -> "waiting" + i).toList();
-            List<ChildKey> keys = ids.stream().map((id) -> EntityKeys.of("subscriber", id)).toList();
-            ids.forEach((id) -> changing.hub().entity(Notes.SubscriberApi.class, id).append(1));
-            TestMember next = changing.join("processhub.distribution.strategy=consistent-hashing");
-            Hub.Registry records = next.bean(LocalHub.class).ownership().registry();
-            StateStore lists = next.bean(StateSettings.class).store().memory();
-            CompletableFuture<Boolean> dependency = new CompletableFuture<>();
-            keys.forEach((key) -> Notes.constructors.put(key.value(), () -> {
-                if (records.find(key).isEmpty()) {
-                    // An instance that the conversion stops during its start must end.
-                    ThrowingSupplier.of(dependency::get).get();
-                }
-            }));
-            try {
-                changing.leave(changing.members().getFirst());
-                // No activation in a range can end, so most requests remain queued.
-                await().until(() -> keys.stream()
-                    .allMatch((key) -> RememberedEntities.read(lists, EntityRanges.of(key)).contains(key)));
-            }
-            finally {
-                Notes.constructors.clear();
-                dependency.complete(true);
-            }
-            await().until(() -> keys.stream().allMatch((key) -> next.runs(key.value())));
-        }
-    }
-
-    @Tag("long")
-    @Test
-    void deletionAndErasureWithdrawTheReactivationsOfAConversionAwayFromRanges() {
+    void entitiesKeepRunningWhenTheDistributionStrategyChanges() {
         try (ClusterTestKit changing = TestApplications.kit(Notes.class)
             .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc")
             .start(1)) {
-            Map<ChildKey, String> ids = IntStream.range(0, 300)
-                .mapToObj((i) -> "queued" + i)
-                .collect(Collectors.toMap((id) -> EntityKeys.of("subscriber", id), (id) -> id));
-            Set<ChildKey> keys = ids.keySet();
-            ids.values().forEach((id) -> changing.hub().entity(Notes.SubscriberApi.class, id).append(1));
-            TestMember next = changing.join("processhub.distribution.strategy=bounded-load");
-            Hub.Registry records = next.bean(LocalHub.class).ownership().registry();
-            StateStore lists = next.bean(StateSettings.class).store().memory();
-            CompletableFuture<Boolean> dependency = new CompletableFuture<>();
-            keys.forEach((key) -> Notes.constructors.put(key.value(), () -> {
-                if (records.find(key).isPresent()) {
-                    ThrowingSupplier.of(dependency::get).get();
-                }
-            }));
-            List<ChildKey> deleted;
-            try {
-                changing.leave(changing.members().getFirst());
-                // The first reactivations block the queue of the others.
-                await().until(() -> keys.stream().filter((key) -> records.find(key).isPresent()).count() >= 4);
-                deleted = keys.stream().filter((key) -> records.find(key).isEmpty()).limit(2).toList();
-                deleted.forEach((key) -> Notes.constructors.remove(key.value()));
-                next.hub().deleteEntity(Notes.SubscriberApi.class, ids.get(deleted.getFirst())).join();
-                next.hub().erase(ErasureSelector.ofEntity("subscriber", ids.get(deleted.getLast()))).join();
-                await().until(() -> deleted.stream().noneMatch((key) -> next.runs(key.value())));
-            }
-            finally {
-                Notes.constructors.clear();
-                dependency.complete(true);
-            }
-            await().until(() -> keys.stream()
-                .allMatch((key) -> (deleted.contains(key) || next.runs(key.value()))
-                        && RememberedEntities.read(lists, EntityRanges.of(key)).isEmpty()));
-            assertThat(deleted).noneMatch((key) -> next.runs(key.value()));
-        }
-    }
-
-    @Test
-    void entitiesAreConvertedWhenTheDistributionStrategyChanges() {
-        try (ClusterTestKit changing = TestApplications.kit(Notes.class)
-            .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc")
-            .start(1)) {
-            List<String> ids = new ArrayList<>(ids("converted"));
+            List<String> ids = new ArrayList<>(ids("changing"));
             List<String> deleted = new ArrayList<>();
             ids.forEach((id) -> changing.hub().entity(Notes.SubscriberApi.class, id).append(1));
             for (String strategy : List.of("bounded-load", "consistent-hashing")) {
+                deleted.add(ids.removeLast());
+                changing.hub().deleteEntity(Notes.SubscriberApi.class, deleted.getLast()).join();
                 TestMember next = changing.join("processhub.distribution.strategy=" + strategy);
                 changing.leave(changing.members().getFirst());
-                Hub.Registry records = next.bean(LocalHub.class).ownership().registry();
-                await().until(() -> ids.stream()
-                    .map((id) -> EntityKeys.of("subscriber", id))
-                    .allMatch((key) -> next.runs(key.value())
-                            && records.find(key).isEmpty() == strategy.equals("consistent-hashing")));
+                await().until(() -> ids.stream().allMatch((id) -> next.runs(EntityKeys.of("subscriber", id).value())));
                 assertThat(ids).allMatch((id) -> next.hub().entity(Notes.SubscriberApi.class, id).length() == 1);
-                StateStore lists = next.bean(StateSettings.class).store().memory();
-                assertThat(deleted)
-                    .noneMatch((id) -> RememberedEntities.read(lists, EntityRanges.of(EntityKeys.of("subscriber", id)))
-                        .contains(EntityKeys.of("subscriber", id)));
-                deleted.add(ids.removeLast());
-                next.hub().deleteEntity(Notes.SubscriberApi.class, deleted.getLast()).join();
+                assertThat(deleted).noneMatch((id) -> next.runs(EntityKeys.of("subscriber", id).value()));
             }
         }
     }

@@ -59,9 +59,6 @@ final class EntityRun {
 
     /** Play the run, and return the number of calls answered during the faults. */
     int play() {
-        // In mixed clusters, joins and departures convert the entities in both
-        // directions.
-        this.simulation.setup().mixStrategies(List.of(0.0, 0.0, 0.25, 1.0).get(this.random.nextInt(4)));
         this.simulation.formCluster(2 + this.random.nextInt(4));
         if (this.simulation.setup().isArbitrated()) {
             this.faults.injectArbiterFaults();
@@ -123,7 +120,6 @@ final class EntityRun {
     private void pollAlarms() {
         this.scheduler.after(Duration.ofSeconds(1), () -> {
             this.simulation.alive().stream().filter((node) -> !node.isPaused()).forEach((node) -> {
-                node.ranges().convert();
                 for (ChildKey key : this.simulation.entityStore().findDue(node.now())) {
                     if (node.ranges()
                         .holderOf(key)
@@ -166,10 +162,6 @@ final class EntityRun {
                 .stream()
                 .filter((node) -> node.children().find(key) != null)
                 .forEach((node) -> found.add(node.name() + " still runs " + key));
-            ChildRecord mapped = this.simulation.sides().first().map().row(key);
-            if (mapped != null) {
-                found.add("the map retains " + mapped);
-            }
         }
         if (!found.isEmpty()) {
             // Skip the search of the members' memory, which is slow.

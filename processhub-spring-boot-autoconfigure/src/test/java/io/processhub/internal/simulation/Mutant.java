@@ -201,18 +201,6 @@ enum Mutant {
     /** A restarted voter waits for all voters, including one that is permanently down. */
     WAITS_FOR_ALL_VOTERS(RunKind.CRASH_OF_THREE, "GrantReader", Change.NO, "isRestHarmless"),
 
-    /** A voter grants an entity while it reserves the range for another member. */
-    RANGE_NOT_RESERVED(ScriptedScenario.RANGE_ENTITY_STARTED_ALONE, "GrantTable", Change.NO, "overlapMillisLeft"),
-
-    /**
-     * A voter accepts the report of a range although one of its entities has passed to
-     * another member.
-     */
-    LOST_RANGE_ACCEPTED(ScriptedScenario.RANGE_HOLDER_RESUMES, "GrantTable", Change.NO, "isOvertaken"),
-
-    /** A voter does not check such a range again. */
-    LOST_RANGE_CONFIRMED(ScriptedScenario.RANGE_HOLDER_RESUMES, "GrantTable", Change.NO, "contestOverlaps"),
-
     /** A range activates entities while it is being handed over. */
     CLOSED_RANGE_ACTIVATES(ScriptedScenario.RANGE_MOVES, "HostedRange", Change.YES, "isServing"),
 
@@ -236,12 +224,6 @@ enum Mutant {
 
     /** Passivation: an entity completes without writing its state. */
     STATE_NOT_EXPORTED(RunKind.ENTITIES, "StateJournal", Change.NO, "export"),
-
-    /** Passivation: voters retain the grants of passivated entities. */
-    GRANT_RETAINED(RunKind.ENTITIES, "GrantTable", Change.NO, "isPassivated"),
-
-    /** Passivation: a member never drops an entity that outlives its tombstone. */
-    ENDED_ENTITY_RETAINED(RunKind.DIVERGING_ENTITIES, "ClaimReconciler", Change.NO, "reconcileUnknown"),
 
     /** Confirmed writes: a reply does not wait for the store. */
     REPLY_NOT_HELD(RunKind.ENTITIES, "StateJournal", Change.NO, "hasStaged"),

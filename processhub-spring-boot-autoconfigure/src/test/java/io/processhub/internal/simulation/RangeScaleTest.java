@@ -46,28 +46,19 @@ class RangeScaleTest {
     }
 
     private static void assertCostIsIndependentOfTheEntities(int members) {
-        Cost few = run(members, 1, 0);
-        Cost many = run(members, 100, 0);
+        Cost few = run(members, 1);
+        Cost many = run(members, 100);
         System.out.println(members + " members: " + few + " and " + many);
         assertThat(many.messages()).isCloseTo(few.messages(), withinPercentage(15));
         assertThat(many.bytes()).isCloseTo(few.bytes(), withinPercentage(15));
         assertThat(many.entries()).isCloseTo(few.entries(), withinPercentage(15));
     }
 
-    @Test
-    void entitiesWithTheirOwnRecordsExceedTheseLimits() {
-        Cost few = run(10, 1, 1);
-        Cost many = run(10, 25, 1);
-        assertThat(many.bytes()).isGreaterThan(2 * few.bytes());
-        assertThat(many.entries()).isGreaterThan(2 * few.entries());
-    }
-
     /** Activate the entities, and then pause, kill, drain and add a member. */
-    private static Cost run(int members, int perRange, double earlierVersions) {
+    private static Cost run(int members, int perRange) {
         Simulation simulation = new Simulation(Seeds.one(), null, new StaticQuorum(3, false));
         simulation.network().calm();
         simulation.setup().calmChildren();
-        simulation.setup().mixStrategies(earlierVersions);
         simulation.setup().useIdleTimeout(Duration.ofHours(1));
         // Checking the invariants after each event would take minutes.
         IntConsumer advance = (seconds) -> {

@@ -1,6 +1,5 @@
 package io.processhub.internal.simulation;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -55,33 +54,12 @@ final class RangeScenarios {
         });
     }
 
-    /** Start the range or the entity on the oldest member, and keep it there. */
+    /** Start the range on the oldest member, and keep it there. */
     private static void hold(ScenarioCluster stage, ChildSpec spec) {
         stage.simulation().setup().calmChildren();
         stage.a().signal(new CoordinatorInput.PauseMoves(true));
         start(stage, stage.a(), spec);
         stage.awaitActive(spec.key(), stage.a());
-    }
-
-    private static void dropRecords(ScenarioCluster stage) {
-        stage.dropMessages(
-                (_, way) -> way.message() instanceof Message.Records || way.message() instanceof Message.Digest);
-    }
-
-    static void entityStartedAlone(ScenarioCluster stage) {
-        dropRecords(stage);
-        hold(stage, EntityRanges.spec(ENTITY));
-        start(stage, stage.b(), EntityKeys.spec(ENTITY));
-        call(stage, 2000);
-    }
-
-    static void holderResumes(ScenarioCluster stage) {
-        dropRecords(stage);
-        hold(stage, EntityRanges.spec(ENTITY));
-        stage.a().pause(Duration.ofMillis(1500));
-        stage.advance(1100);
-        start(stage, stage.b(), EntityKeys.spec(ENTITY));
-        call(stage, 2000);
     }
 
     /** The entity is activated several times on each member. */

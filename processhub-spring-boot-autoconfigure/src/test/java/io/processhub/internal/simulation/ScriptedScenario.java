@@ -132,18 +132,6 @@ enum ScriptedScenario {
      */
     GRANT_KNOWN_TO_NOBODY(new ImmediateEviction(), VoterScenarios::grantKnownToNobody),
 
-    /**
-     * A member that does not know of a range starts one of its entities, as under another
-     * distribution strategy.
-     */
-    RANGE_ENTITY_STARTED_ALONE(RangeScenarios::entityStartedAlone),
-
-    /**
-     * Like {@link #RANGE_ENTITY_STARTED_ALONE}, while the holder is paused for longer
-     * than its lease.
-     */
-    RANGE_HOLDER_RESUMES(RangeScenarios::holderResumes),
-
     /** A range moves from member to member while all of them receive calls. */
     RANGE_MOVES(RangeScenarios::moves),
 

@@ -20,6 +20,7 @@ import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Ending;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
@@ -179,7 +180,7 @@ final class SimClient {
     /** Start an entity the way a call or a due alarm does. */
     void activate(SimNode node, ChildKey key, Consumer<StartResult> result) {
         this.activating.put(++this.requests, result);
-        node.signal(new CoordinatorInput.Start(this.requests, List.of(node.ranges().specOf(key)), List.of(), false,
+        node.signal(new CoordinatorInput.Start(this.requests, List.of(EntityRanges.spec(key)), List.of(), false,
                 Duration.ofSeconds(2), false, false, false));
     }
 

@@ -15,7 +15,6 @@ import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Ending;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
@@ -173,8 +172,7 @@ final class SimMap {
     private void checkGrants(boolean restored, @Nullable ChildRecord before, ChildRecord after) {
         checkCount(after);
         for (Claim claim : after.claims()) {
-            // An entity's epochs are ordered by its store, which outlasts the tombstone.
-            if (!isUnique(claim) || EntityKeys.isEntity(after.key())) {
+            if (!isUnique(claim)) {
                 continue;
             }
             boolean held = before != null && before.claims()
@@ -254,7 +252,7 @@ final class SimMap {
             List<ChildKey> behind, List<ChildRecord> expired) {
         ChildRecord known = view.get(row.key());
         boolean old = row.isSettled() && !Ending.isRetained(row.spec())
-                && (row.removedAt() < expiredBefore.toEpochMilli() || EntityKeys.isEntity(row.key()));
+                && row.removedAt() < expiredBefore.toEpochMilli();
         if (old && (known == null || !row.isNewerThan(known))) {
             expired.add(row);
         }

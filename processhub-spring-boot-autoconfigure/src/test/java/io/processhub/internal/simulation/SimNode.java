@@ -111,11 +111,7 @@ final class SimNode {
             .withApplication(simulation.setup().application());
         this.coordinator = new HubCoordinator(settings, this.self, this.view, (kind) -> true, 0);
         this.children = new SimChildren(simulation, this.scheduler, this);
-        simulation.setup().chooseRanges(this.self.id());
-        this.ranges = new SimRanges(simulation, this,
-                new RangeRules(this.self.id(), this.view, this.coordinator::members,
-                        () -> simulation.setup().allowRanges(this.coordinator.members())
-                                && this.coordinator.effectiveSettings().usesRanges()));
+        this.ranges = new SimRanges(simulation, this, new RangeRules(this.self.id(), this.view, this.coordinator::members));
         this.handover = new SimHandover(simulation, this.scheduler, this, this.children);
         this.work = new SimWork(simulation, this);
         this.mapCalls = new SimMapCalls(simulation, this.scheduler, this);

@@ -3,7 +3,6 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,22 +12,15 @@ import java.util.TreeSet;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.protocol.Ending;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.range.HostedRange;
 import io.processhub.internal.range.RangeRules;
-import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs the real {@link HostedRange}s of one member, like {@code LocalRanges} and
- * {@code RangeConversion}.
- */
+/** Runs the real {@link HostedRange}s of one member, like {@code LocalRanges}. */
 final class SimRanges {
 
     private final Simulation simulation;
@@ -136,14 +128,6 @@ final class SimRanges {
      * did.
      */
     boolean intercept(Effect effect) {
-        if (effect instanceof Effect.StartChild(ChildSpec spec, Claim claim, long _, boolean _, long _, boolean _)
-                && EntityKeys.isEntity(spec.key()) && (running(EntityRanges.of(spec.key())) != null || hosts(spec.key())
-                        || !this.rules.mayRunAlone(spec.key()))) {
-            this.node.later(Duration.ZERO,
-                    () -> this.node.signalCoordinator(new CoordinatorInput.ChildExited(spec.key(), claim.epoch(),
-                            claim.incarnation(), new ExitReason.Completed())));
-            return true;
-        }
         HostedRange range = switch (effect) {
             case Effect.FreezeChild freeze -> running(freeze.key());
             case Effect.StopChild stop -> running(stop.key());
@@ -181,16 +165,11 @@ final class SimRanges {
     }
 
     @Nullable ChildRecord recordOf(ChildKey entity) {
-        return EntityRanges.recordOf(entity, this.rules.view()::get, this.rules.usesRanges().getAsBoolean());
+        return this.rules.view().get(EntityRanges.of(entity));
     }
 
     Optional<Claim> holderOf(ChildKey entity) {
         return Optional.ofNullable(recordOf(entity)).filter((row) -> !row.isRemoved()).flatMap(ChildRecord::active);
-    }
-
-    ChildSpec specOf(ChildKey entity) {
-        return (this.rules.usesRanges().getAsBoolean() && this.rules.view().find(entity).isEmpty())
-                ? EntityRanges.spec(entity) : EntityKeys.spec(entity);
     }
 
     /** Activate an entity for a call that has arrived, like {@code EntityRequests}. */
@@ -210,24 +189,11 @@ final class SimRanges {
     /** Try to activate an entity, and return whether its range runs here. */
     boolean activateInRange(ChildKey entity) {
         HostedRange range = running(EntityRanges.of(entity));
-        if (range != null && isEntitled(EntityRanges.of(entity)) && this.rules.mayRunInRange(entity)
+        if (range != null && isEntitled(EntityRanges.of(entity))
                 && this.node.children().find(entity) == null) {
             post(() -> range.activate(entity));
         }
         return range != null;
-    }
-
-    void convert() {
-        List<ChildKey> obsolete = this.rules.view()
-            .list(null, "", Integer.MAX_VALUE)
-            .stream()
-            .filter(this.rules::mustStop)
-            .map(ChildRecord::key)
-            .toList();
-        if (!obsolete.isEmpty() && this.node.quorum().held()) {
-            this.node.signal(new CoordinatorInput.Stop(this.simulation.scheduler().random().nextLong(Long.MIN_VALUE, 0),
-                    obsolete, Duration.ofSeconds(10), Ending.BY_HUB));
-        }
     }
 
 }

@@ -1,7 +1,6 @@
 package io.processhub.internal.simulation;
 
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -9,7 +8,6 @@ import java.util.function.IntFunction;
 
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
-import io.processhub.MemberId;
 import io.processhub.MigrationStrategy;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
@@ -70,10 +68,6 @@ final class SimSettings {
             RestartPolicy.Backoff.DEFAULT);
 
     private double failingStarts;
-
-    private double shareWithoutRanges;
-
-    private final Set<MemberId> withoutRanges = new HashSet<>();
 
     private boolean exhaustsEpochs;
 
@@ -217,24 +211,6 @@ final class SimSettings {
 
     Member.Application application() {
         return this.application;
-    }
-
-    /**
-     * Set the fraction of new members that rule out ranges, as the distribution strategy
-     * of a new release can.
-     */
-    void mixStrategies(double fraction) {
-        this.shareWithoutRanges = fraction;
-    }
-
-    void chooseRanges(MemberId member) {
-        if (this.shareWithoutRanges > 0 && this.scheduler.chance(this.shareWithoutRanges)) {
-            this.withoutRanges.add(member);
-        }
-    }
-
-    boolean allowRanges(List<Member> members) {
-        return members.stream().map(Member::id).noneMatch(this.withoutRanges::contains);
     }
 
     /** Set whether ranges renew their claims about once a second. */

@@ -135,7 +135,7 @@ final class RegistryScan {
      */
     private void compareWithView(ChildRecord mapped) {
         boolean served = mapped.isSettled() && !Ending.isRetained(mapped.spec())
-                && (mapped.removedAt() < this.expiredBefore || Ending.isTransient(mapped.spec()));
+                && mapped.removedAt() < this.expiredBefore;
         ChildRecord known = this.view.get(mapped.key());
         if ((known == null) ? !served : mapped.isNewerThan(known)) {
             this.newer.add(mapped);
