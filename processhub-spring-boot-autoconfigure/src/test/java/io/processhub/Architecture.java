@@ -154,8 +154,8 @@ final class Architecture {
                 List.of("", "protocol", "runtime", "store", "store.jdbc.dialect", "store.jdbc.session"));
         table.put("cloud", List.of("", "runtime", "hub"));
         table.put("schedule", List.of("", "protocol", "runtime", "store", "type", "monitor", "chain", "hub"));
-        table.put("metrics", List.of("", "restart", "runtime", "store", "type", "state", "monitor", "mailbox", "entity",
-                "message", "message.limit", "hub", "schedule"));
+        table.put("metrics", List.of("", "restart", "protocol", "runtime", "store", "type", "state", "monitor",
+                "mailbox", "entity", "message", "message.limit", "hub", "schedule"));
         table.put("actuate", List.of("", "restart", "runtime", "store", "state", "protocol", "monitor", "mailbox",
                 "entity", "message", "message.limit", "query", "hub", "schedule", "metrics"));
         table.replaceAll((_, used) -> used.contains("runtime") ? with(used, "logging") : used);

@@ -44,7 +44,7 @@ class DeploymentIT {
             platform.expectFailures();
             platform.kill(second.getFirst());
             platform.jdbc.update(
-                    "insert into processhub_member select 'stale-' || i, cluster_name, '10.77.0.' || (50 + i) || ':5701', 'node', false, '', seen_at from processhub_member, generate_series(1, 200) i where not call_only");
+                    "insert into processhub_member select 'stale-' || i, cluster_name, '10.77.0.' || (50 + i) || ':5701', 'node', false, '', seen_at from processhub_member, generate_series(1, 200) i where not call_only and cluster_name not like '@%'");
             replaceLoneMember(platform);
         }
     }
@@ -126,7 +126,7 @@ class DeploymentIT {
         try (Deployment platform = new Deployment("callers", 4)) {
             List<Instance> worker = begin(platform);
             long since = System.nanoTime();
-            String certificates = "select certificates from processhub_member where not call_only";
+            String certificates = "select certificates from processhub_member where not call_only and cluster_name not like '@%'";
             String before = platform.jdbc.queryForObject(certificates, String.class);
             List<Instance> web = platform.deploy(2, "web", CALL_ONLY, "spring.application.name=web");
             String packets = platform.capture(() -> {

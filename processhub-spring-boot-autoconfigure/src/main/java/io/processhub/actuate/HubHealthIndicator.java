@@ -12,7 +12,6 @@ import io.processhub.ChildKey;
 import io.processhub.Hub;
 import io.processhub.Member;
 import io.processhub.Quorum;
-import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.actuate.MessageBacklog;
 import io.processhub.internal.actuate.TlsHealth;
 import io.processhub.internal.actuate.UnhealthyChildren;
@@ -20,6 +19,7 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.BlockedCode;
+import io.processhub.internal.protocol.ProbationStatus;
 import io.processhub.internal.runtime.TlsStatus;
 import org.jspecify.annotations.Nullable;
 

@@ -103,10 +103,10 @@
  * that a state was deleted, so that other members do not report it as lost. It expires
  * like any key.
  * <p>
- * Rows of {@code PROCESSHUB_STATE} whose {@code hub_id} begins with {@code @cluster/} are
- * not states. Each running member updates one every 3 s, so that members can report a
- * second cluster on the same tables. On a multi-primary database, rows that begin with
- * {@code @writers/} likewise name the node through which each member writes.
+ * Each running member updates a row of {@code PROCESSHUB_MEMBER} whose
+ * {@code cluster_name} begins with {@code @cluster/} every 3 s, so that members can
+ * report a second cluster on the same tables. On a multi-primary database, rows that
+ * begin with {@code @writers/} likewise name the node through which each member writes.
  */
 @NullMarked
 package io.processhub.durability;

@@ -9,9 +9,9 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Role;
 import io.processhub.coordination.HubSettings;
-import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.protocol.ProbationStatus;
 import io.processhub.internal.type.ChildTypes;
 
 import org.springframework.context.ConfigurableApplicationContext;

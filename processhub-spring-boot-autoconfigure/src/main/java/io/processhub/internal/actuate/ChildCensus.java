@@ -10,7 +10,6 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
@@ -28,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChildCensus {
 
-    /** The state of a replica whose member is not visible, whatever it last reported. */
-    static final String UNREACHABLE = "UNREACHABLE";
-
     private static final Set<String> NEED_ATTENTION = Set.of("FAILED", "STUCK", "RESTARTING", Query.PENDING);
 
     private static final int MAX_DOTS = 300;
@@ -39,7 +35,7 @@ public final class ChildCensus {
 
     private static final int MAX_TYPES = 100;
 
-    private final Set<MemberId> visible;
+    private final ChildStates names;
 
     private final Set<MemberId> unreachable = new TreeSet<>();
 
@@ -73,7 +69,7 @@ public final class ChildCensus {
 
     private ChildCensus(List<Member> members, SanitizedValues values) {
         this.values = values;
-        this.visible = members.stream().map(Member::id).collect(Collectors.toSet());
+        this.names = ChildStates.seenAmong(members);
     }
 
     static ChildCensus of(Hub.Registry registry, List<Member> members, SanitizedValues values) {
@@ -90,21 +86,20 @@ public final class ChildCensus {
     }
 
     private void add(ChildRecord row, int count) {
-        List<Claim> claims = row.isRemoved()
-                ? row.claims().stream().filter((claim) -> claim.state() == Claim.State.STUCK).toList() : row.claims();
+        List<Claim> claims = ChildStates.replicas(row);
         if (row.isRemoved() && claims.isEmpty()) {
             return;
         }
         String id = row.key().value();
-        Claim main = claims.isEmpty() ? null : row.active().filter(claims::contains).orElse(claims.getFirst());
+        Claim main = ChildStates.mainReplica(row);
         for (Claim claim : claims) {
             ((claim.role() == Role.ACTIVE) ? this.active : this.standby).merge(claim.member(), count, Integer::sum);
-            if (!this.visible.contains(claim.member())) {
+            if (!this.names.visible().contains(claim.member())) {
                 this.unreachable.add(claim.member());
             }
-            addDot(new Dot(id, claim.member().value(), claim.role() != Role.ACTIVE, state(row, claim)));
+            addDot(new Dot(id, claim.member().value(), claim.role() != Role.ACTIVE, this.names.of(row, claim)));
         }
-        String state = state(row, main);
+        String state = this.names.of(row, main);
         if (main == null) {
             addDot(new Dot(id, null, false, state));
         }
@@ -127,16 +122,6 @@ public final class ChildCensus {
 
     int failing() {
         return this.failing;
-    }
-
-    private String state(ChildRecord row, @Nullable Claim claim) {
-        if (row.isPaused() && (claim == null || claim.state() != Claim.State.STUCK)) {
-            return Query.PAUSED;
-        }
-        if (claim == null) {
-            return Query.PENDING;
-        }
-        return this.visible.contains(claim.member()) ? claim.state().name() : UNREACHABLE;
     }
 
     private void addDot(Dot dot) {

@@ -69,11 +69,11 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
         ChildHistories histories = new ChildHistories(hub, List.of(row), ChildHistory.MAX_FAILURES, values);
         String source = spec.metadata().get(ChildSource.METADATA);
         boolean configured = Ending.CONFIGURATION.equals(source);
-        return new ChildDetails(row.key().value(), spec.type(), ChildPage.stateOf(row), values.args(spec.args()),
-                spec.tags(), values.metadata(spec.metadata()), restart(spec.restart()), spec.shutdown().toString(),
-                row.epoch(), histories.replicas(row), owners.stream().map(MemberId::value).toList(),
-                whereabouts.why(row, owners, values), blocked(hub, row.key()), histories.failures(row),
-                configured ? null : source, configured);
+        return new ChildDetails(row.key().value(), spec.type(), ChildStates.seenAmong(hub.hub().members()).of(row),
+                values.args(spec.args()), spec.tags(), values.metadata(spec.metadata()), restart(spec.restart()),
+                spec.shutdown().toString(), row.epoch(), histories.replicas(row),
+                owners.stream().map(MemberId::value).toList(), whereabouts.why(row, owners, values),
+                blocked(hub, row.key()), histories.failures(row), configured ? null : source, configured);
     }
 
     private static List<BlockedCode> blocked(OperatedHub hub, ChildKey key) {

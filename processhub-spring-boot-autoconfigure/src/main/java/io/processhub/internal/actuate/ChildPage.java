@@ -32,14 +32,14 @@ public record ChildPage(List<Row> children, @Nullable String next) {
     /**
      * A summary of one child.
      *
-     * @param state see {@link ChildPage#stateOf}
+     * @param state see {@link ChildStates}
      */
     public record Row(String id, String type, Collection<String> tags, String state, List<Replica> replicas,
             ChildHistories.@Nullable Failure recentFailure) {
 
-        static Row of(ChildRecord row, ChildHistories histories) {
-            return new Row(row.key().value(), row.spec().type(), row.spec().tags(), stateOf(row),
-                    histories.replicas(row), histories.recentFailure(row));
+        static Row of(ChildRecord row, String state, ChildHistories histories) {
+            return new Row(row.key().value(), row.spec().type(), row.spec().tags(), state, histories.replicas(row),
+                    histories.recentFailure(row));
         }
 
     }
@@ -53,27 +53,17 @@ public record ChildPage(List<Row> children, @Nullable String next) {
             @Nullable Instant runningSince, @Nullable Instant nextStart, @Nullable Instant lastHeartbeat) {
     }
 
-    /**
-     * Return the state of a child as a whole: {@code PAUSED}, {@code PENDING}, or the
-     * state of its active replica, or else of its first one.
-     */
-    static String stateOf(ChildRecord row) {
-        if (row.isPaused()) {
-            return Query.PAUSED;
-        }
-        return row.claims().isEmpty() ? Query.PENDING : row.active().orElse(row.claims().getFirst()).state().name();
-    }
-
     /** Return the page of children that match the query. */
     public static ChildPage of(OperatedHub hub, Query query, SanitizedValues values) {
         int limit = query.pageSize();
-        List<ChildRecord> found = find(hub, query);
+        ChildStates states = ChildStates.seenAmong(hub.hub().members());
+        List<ChildRecord> found = find(hub, query, states);
         if (found.isEmpty() && query.member() != null && isUnknown(query.member(), hub)) {
             throw Query.unknownMember("member", query.member(), hub.hub().members());
         }
         List<ChildRecord> shown = found.stream().limit(limit).toList();
         ChildHistories histories = new ChildHistories(hub, shown, 1, values);
-        List<Row> rows = shown.stream().map((row) -> Row.of(row, histories)).toList();
+        List<Row> rows = shown.stream().map((row) -> Row.of(row, states.of(row), histories)).toList();
         return new ChildPage(rows, (found.size() > limit) ? rows.getLast().id() : null);
     }
 
@@ -93,12 +83,12 @@ public record ChildPage(List<Row> children, @Nullable String next) {
         return hub.hub().members().stream().noneMatch((member) -> Query.isNamed(given, member.id()));
     }
 
-    private static List<ChildRecord> find(OperatedHub hub, Query query) {
+    private static List<ChildRecord> find(OperatedHub hub, Query query, ChildStates states) {
         String state = query.stateFilter();
         String after = query.afterOrFirst();
         String search = (query.search() != null) ? query.search().toLowerCase(Locale.ROOT) : null;
         Predicate<ChildRecord> matches = (row) -> row.key().value().compareTo(after) > 0
-                && (!row.isRemoved() || isStuck(row)) && isHeldBy(query.member(), row) && isIn(state, row)
+                && (!row.isRemoved() || isStuck(row)) && isHeldBy(query.member(), row) && isIn(state, row, states)
                 && (query.type() == null || query.type().equals(row.spec().type()))
                 && (search == null || row.key().value().toLowerCase(Locale.ROOT).contains(search));
         StatusOverlayRegistry registry = hub.hub().registry();
@@ -133,18 +123,9 @@ public record ChildPage(List<Row> children, @Nullable String next) {
         return member == null || row.claims().stream().anyMatch((claim) -> Query.isNamed(member, claim.member()));
     }
 
-    private static boolean isIn(@Nullable String state, ChildRecord row) {
-        if (state == null) {
-            return true;
-        }
-        if (state.equals(Query.FAILING)) {
-            return FailingReplicas.failingReplica(row).isPresent();
-        }
-        if (row.isPaused() && !state.equals(Claim.State.STUCK.name())) {
-            return state.equals(Query.PAUSED);
-        }
-        return state.equals(Query.PENDING) ? row.claims().isEmpty()
-                : row.claims().stream().anyMatch((claim) -> claim.state().name().equals(state));
+    private static boolean isIn(@Nullable String state, ChildRecord row, ChildStates states) {
+        return state == null || (state.equals(Query.FAILING) ? FailingReplicas.failingReplica(row).isPresent()
+                : state.equals(states.of(row)));
     }
 
 }

@@ -42,10 +42,11 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
 
     private static Map<String, Integer> states(Hub hub) {
         Map<String, Integer> states = new LinkedHashMap<>();
+        ChildStates names = ChildStates.seenAmong(hub.members());
         Query.states().forEach((state) -> states.put(state, 0));
         StatusOverlayRegistry.count(hub.registry(), (row, count) -> {
             if (!row.isRemoved()) {
-                states.merge(ChildPage.stateOf(row), count, Integer::sum);
+                states.merge(names.of(row), count, Integer::sum);
             }
         });
         return states;

@@ -10,12 +10,12 @@ import java.util.Map;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Quorum;
-import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
 import io.processhub.internal.message.limit.MessageLimits;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.ProbationStatus;
 import io.processhub.internal.runtime.TlsStatus;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +84,7 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
                     (probation != null) ? probation.reason() : null));
         }
         for (MemberId lost : census.unreachable()) {
-            rows.add(new MemberRow(lost.value(), lost.address(), ChildCensus.UNREACHABLE, 1, "", Map.of(),
+            rows.add(new MemberRow(lost.value(), lost.address(), Query.UNREACHABLE, 1, "", Map.of(),
                     census.active(lost), census.standby(lost), null));
         }
         return new HubSummary(operated.id(), hub.isAlive(), hub.localMember().id().value(), hub.quorum(),

@@ -43,6 +43,9 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
     /** The state filter that matches paused children. */
     static final String PAUSED = "PAUSED";
 
+    /** The state of a child whose member is not visible, whatever it last reported. */
+    static final String UNREACHABLE = "UNREACHABLE";
+
     /** The state filter that matches children that keep failing, in any state. */
     static final String FAILING = "FAILING";
 
@@ -93,7 +96,9 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
     }
 
     static List<String> states() {
-        return Stream.concat(Arrays.stream(Claim.State.values()).map(Enum::name), Stream.of(PENDING, PAUSED)).toList();
+        return Stream
+            .concat(Arrays.stream(Claim.State.values()).map(Enum::name), Stream.of(PENDING, PAUSED, UNREACHABLE))
+            .toList();
     }
 
     /** Return the membership or weight change to plan for. */

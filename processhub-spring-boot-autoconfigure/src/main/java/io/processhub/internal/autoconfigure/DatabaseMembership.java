@@ -84,7 +84,7 @@ record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
             }
         }
         MemberTable table = new JdbcMemberTable(new SqlExecutor(connection, limit), schema.memberTable(),
-                cluster.nameOr(applicationName));
+                cluster.nameOr(applicationName), false);
         try {
             return new DatabaseMembership(
                     new DatabaseDirectory(table, cluster.callOnly(), generatesKeys ? ssl.keyRotation() : null), url,

@@ -7,10 +7,10 @@ import java.util.stream.Stream;
 
 import io.processhub.internal.autoconfigure.properties.ClusterProperties;
 import io.processhub.internal.autoconfigure.properties.HubNames;
+import io.processhub.internal.autoconfigure.properties.HubScopedProperties;
 import io.processhub.internal.autoconfigure.properties.StrictValueBindHandler;
 import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -65,8 +65,7 @@ public final class DerivedDefaults {
                 .forEach(defaults::putIfAbsent);
         }
         if (!defaults.containsKey(STRATEGY) && !isSet(environment, "cluster.silence-timeout")
-                && hubPrefixes(environment).stream()
-                    .allMatch((hub) -> valueFor(environment, hub, STRATEGY).isEmpty())) {
+                && hubs(environment).stream().allMatch((hub) -> valueFor(environment, hub, STRATEGY).isEmpty())) {
             // Without a strategy, members start only on loopback, which cannot be
             // partitioned. A silent member is paused there, and still has its children.
             defaults.put("cluster.heartbeat-timeout", HazelcastHeartbeat.NEVER.toDays() + "d");
@@ -104,7 +103,7 @@ public final class DerivedDefaults {
     }
 
     private static boolean lacksStore(Environment environment) {
-        return hubPrefixes(environment).stream().anyMatch((hub) -> valueFor(environment, hub, STORE).isEmpty());
+        return hubs(environment).stream().anyMatch((hub) -> valueFor(environment, hub, STORE).isEmpty());
     }
 
     /** Return whether no property decides where a hub stores its children. */
@@ -146,14 +145,14 @@ public final class DerivedDefaults {
                             .anyMatch((type) -> EmbeddedDatabaseConnection.isEmbedded(type.getDriverClassName(), url));
     }
 
-    /** Return the prefix of each hub's own properties. */
-    static List<String> hubPrefixes(Environment environment) {
+    /** Return the names of the hubs. That of a single unnamed hub is empty. */
+    static List<String> hubs(Environment environment) {
         List<String> names = HubNames.of(environment);
-        return names.isEmpty() ? List.of(PREFIX) : names.stream().map(DerivedDefaults::prefixOf).toList();
+        return names.isEmpty() ? List.of("") : names;
     }
 
-    static String prefixOf(@Nullable String hub) {
-        return (hub != null) ? PREFIX + "hubs." + hub + "." : PREFIX;
+    static String prefixOf(String hub) {
+        return hub.isEmpty() ? PREFIX : PREFIX + "hubs." + hub + ".";
     }
 
     /** Return whether a property directly below {@code processhub} has a value. */
@@ -162,9 +161,9 @@ public final class DerivedDefaults {
     }
 
     /** Return a hub's own or inherited value, or an empty string. */
-    static String valueFor(Environment environment, String hubPrefix, String name) {
-        String own = value(environment, hubPrefix + name);
-        return own.isEmpty() ? value(environment, PREFIX + name) : own;
+    static String valueFor(Environment environment, String hub, String name) {
+        Binder binder = hub.isEmpty() ? Binder.get(environment) : HubScopedProperties.binder(hub, environment);
+        return binder.bind(PREFIX + name, String.class).orElse("").strip();
     }
 
     static String value(Environment environment, String name) {

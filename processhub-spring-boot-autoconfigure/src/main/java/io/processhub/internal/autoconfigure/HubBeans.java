@@ -59,7 +59,7 @@ import io.processhub.internal.store.StateRows;
 import io.processhub.internal.store.StateStore;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.CustomStores;
-import io.processhub.internal.store.jdbc.JdbcPresenceTable;
+import io.processhub.internal.store.jdbc.JdbcMemberTable;
 import io.processhub.internal.store.jdbc.JdbcStates;
 import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
@@ -144,12 +144,12 @@ public final class HubBeans {
         return this.properties.durability().store() != DurabilityProperties.Store.NONE;
     }
 
-    private String ownPrefix() {
-        return DerivedDefaults.prefixOf((this.view != null) ? this.view.name() : null);
+    private String hubName() {
+        return (this.view != null) ? this.view.name() : "";
     }
 
     private boolean isStoreChosen() {
-        return !DerivedDefaults.valueFor(environment(), ownPrefix(), DerivedDefaults.STORE).isEmpty();
+        return !DerivedDefaults.valueFor(environment(), hubName(), DerivedDefaults.STORE).isEmpty();
     }
 
     private boolean hasCustomStore() {
@@ -205,7 +205,7 @@ public final class HubBeans {
     private void requireOwnership(DurableDatabase database) {
         String name = ApplicationName.of(environment(), this.factory);
         String owner = database.ownership().claim(database.hubId(), name);
-        String property = ownPrefix() + "hub-id";
+        String property = DerivedDefaults.prefixOf(hubName()) + "hub-id";
         if (!owner.equals(name) && DerivedDefaults.value(environment(), property).isEmpty()) {
             database.destroy();
             throw new HubStartException(
@@ -514,9 +514,8 @@ public final class HubBeans {
         DurableDatabase database = get(DurableDatabase.class);
         SqlExecutor executor = new SqlExecutor(database.connections(), database.timeout());
         WritableNodes nodes = new WritableNodes(database.connections(), executor);
-        SingleWriterCheck check = new SingleWriterCheck(
-                new JdbcPresenceTable(executor, database.tables().prefix() + "STATE", "@writers/" + database.hubId()),
-                nodes::current);
+        SingleWriterCheck check = new SingleWriterCheck(new JdbcMemberTable(executor,
+                database.tables().prefix() + "MEMBER", "@writers/" + database.hubId(), true), nodes::current);
         if (!TrainingRun.isActive()) {
             check.start(nodes::alternating);
         }
@@ -527,8 +526,8 @@ public final class HubBeans {
         DurableDatabase database = get(DurableDatabase.class);
         HubNode node = get(HubNode.class);
         OtherClusterDetector detector = new OtherClusterDetector(
-                new JdbcPresenceTable(new SqlExecutor(database.connections(), database.timeout()),
-                        database.tables().prefix() + "STATE", "@cluster/" + database.hubId()),
+                new JdbcMemberTable(new SqlExecutor(database.connections(), database.timeout()),
+                        database.tables().prefix() + "MEMBER", "@cluster/" + database.hubId(), true),
                 this.properties.hubId());
         if (!this.properties.cluster().callOnly() && !TrainingRun.isActive()) {
             detector.start(node.hazelcast(), node.cluster().address(),

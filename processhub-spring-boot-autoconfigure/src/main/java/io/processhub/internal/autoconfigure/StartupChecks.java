@@ -147,16 +147,18 @@ final class StartupChecks {
 
     private static List<String> missingBeyondLoopback(Environment environment) {
         List<String> missing = new ArrayList<>();
-        for (String hub : DerivedDefaults.hubPrefixes(environment)) {
+        for (String hub : DerivedDefaults.hubs(environment)) {
             String strategy = DerivedDefaults.valueFor(environment, hub, DerivedDefaults.STRATEGY);
             String size = "partition-tolerance.majority-quorum.initial-cluster-size";
             if (strategy.isEmpty()) {
-                missing.add(hub + DerivedDefaults.STRATEGY + "=majority-quorum    (or divergence, under which both"
+                missing.add(DerivedDefaults.prefixOf(hub) + DerivedDefaults.STRATEGY
+                        + "=majority-quorum    (or divergence, under which both"
                         + " sides of a partition run every child, and one side's changes are lost)");
             }
             if ((strategy.isEmpty() || strategy.equals("majority-quorum"))
                     && DerivedDefaults.valueFor(environment, hub, size).isEmpty()) {
-                missing.add(hub + size + "=<the number of members, at least 3 to survive the loss of one>");
+                missing.add(DerivedDefaults.prefixOf(hub) + size
+                        + "=<the number of members, at least 3 to survive the loss of one>");
             }
         }
         if (!DerivedDefaults.isSet(environment, "cluster.ssl.bundle")

@@ -103,7 +103,6 @@ record BeanLifecycle(Incarnation child, ChildHost host) {
     }
 
     void destroy(ChildTypes.Instance instance, boolean initialized) {
-        this.host.supervisor().deletions().awaitsUserCode(this.child.key());
         if (initialized && !instance.hasRun() && instance.bean() instanceof ChildLifecycle lifecycle) {
             guarded("onDeactivate", lifecycle::onDeactivate);
         }

@@ -22,18 +22,6 @@ public interface Deletions {
         return CompletableFuture.completedFuture(true);
     }
 
-    /**
-     * Return whether a registry record is enough to keep an entity working, so that the
-     * record must not outlast its deletion.
-     */
-    default boolean dependsOnRecord(ChildKey child) {
-        return false;
-    }
-
-    /** Record that a child's end now depends on its callbacks or its other calls. */
-    default void awaitsUserCode(ChildKey child) {
-    }
-
     /** Return whether a call has caused the current activation of a tracked entity. */
     default boolean isCalled(ChildKey entity) {
         return false;

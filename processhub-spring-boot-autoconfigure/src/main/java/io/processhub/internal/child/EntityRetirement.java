@@ -43,8 +43,6 @@ final class EntityRetirement {
 
     private volatile boolean failedToActivate;
 
-    private volatile boolean uncalled;
-
     private volatile @Nullable CompletableFuture<Boolean> deletion;
 
     EntityRetirement(Incarnation child) {
@@ -61,9 +59,6 @@ final class EntityRetirement {
             this.deletion = this.host.supervisor().deletions().deleted(this.child.key());
         }
         giveBack(this.child.mailbox().closeAfterFirstCall(Duration.ZERO));
-        if (this.child.mailbox().runsSeveralCalls()) {
-            this.host.supervisor().deletions().awaitsUserCode(this.child.key());
-        }
         this.child.complete();
     }
 
@@ -176,18 +171,6 @@ final class EntityRetirement {
             call.fail(ChildCallException.Reason.CHILD_STOPPED,
                     "the deletion was not confirmed: " + FailureText.withRoot(ex));
         }
-    }
-
-    /** End an instance whose start request was not followed by a call. */
-    ExitReason endUncalled() {
-        this.uncalled = true;
-        return new ExitReason.Completed();
-    }
-
-    /** Return whether the entity must not continue, but would if its record survived. */
-    boolean endsRecord() {
-        return (this.deletion != null || this.uncalled)
-                && this.host.supervisor().deletions().dependsOnRecord(this.child.key());
     }
 
     /** Return whether this entity could not be activated, and has not been deleted. */

@@ -48,7 +48,6 @@ import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.transaction.UnitOfWork;
-import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.restart.ExitReason;
@@ -444,22 +443,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * keep that memory for as long as it runs.
      */
     public void start() {
-        if (needsFirstCall()) {
-            begin();
-            return;
-        }
         CompletionStage<?> loaded = this.acting.prefetchState();
-        subscribe();
-        loaded.whenComplete((state, failure) -> begin());
-    }
-
-    /** The request for a new start may be older than the entity's deletion. */
-    private boolean needsFirstCall() {
-        return this.start.requested() && this.host.supervisor().deletions().dependsOnRecord(key());
-    }
-
-    private void subscribe() {
         this.unsubscribe = this.host.types().subscribe(type(), this);
+        loaded.whenComplete((state, failure) -> begin());
     }
 
     private synchronized boolean markBegun() {
@@ -599,12 +585,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.host.timers().remove(this);
         this.context.end();
         this.lifecycleNotifier.ended();
-        this.host.signal(new CoordinatorInput.ChildExited(key(), startEpoch(), number(), reason, endsRecord()));
-    }
-
-    private boolean endsRecord() {
-        EntityRetirement retiring = this.retirement;
-        return retiring != null && retiring.endsRecord();
+        this.host.signal(new CoordinatorInput.ChildExited(key(), startEpoch(), number(), reason));
     }
 
     /**
@@ -639,13 +620,6 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         ChildTypes.Instance instance = detached;
         ExitReason reason = new ExitReason.Stopped();
         try {
-            if (instance == null && needsFirstCall()) {
-                if (!this.mailbox.awaitFirstCall(ChildClient.TIMEOUT)) {
-                    reason = retirement().endUncalled();
-                    return reason;
-                }
-                subscribe();
-            }
             if (instance == null) {
                 try (Execution _ = enter(Kind.LIFECYCLE, "its initialization")) {
                     instance = create();
@@ -769,9 +743,6 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         endRun(reason);
         this.mailbox.end(grace);
         boolean notified = endWork();
-        if (endsRecord()) {
-            return new ExitReason.Completed();
-        }
         if (this.executionState.phase() != ExecutionState.Phase.FROZEN || !freezing().handOverOrResume()) {
             return reason;
         }

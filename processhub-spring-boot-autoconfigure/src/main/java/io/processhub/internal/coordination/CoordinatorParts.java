@@ -1,6 +1,7 @@
 package io.processhub.internal.coordination;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
@@ -51,6 +52,8 @@ final class CoordinatorParts {
     final StopRequests stops;
 
     final PauseRequests pauses;
+
+    final UpdateRequests updates;
 
     final MoveRequests moveRequests;
 
@@ -130,16 +133,17 @@ final class CoordinatorParts {
         this.starts = new StartRequests(member, this.registry, quorums, strategies, this.roles, this.lateStarts);
         this.startHandler = new StartRequestHandler(member, this.children, calls, this.quorum, strategies, this.roles,
                 times, this.registry, this.limits);
-        this.stops = new StopRequests(member, view, calls, this.quorum);
-        this.pauses = new PauseRequests(member, view, calls, this.quorum);
+        this.stops = new StopRequests(member, this.registry, this.quorum);
+        this.pauses = new PauseRequests(member, this.registry, this.quorum);
+        this.updates = new UpdateRequests(member, this.registry, this.quorum);
         this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings,
                 relocations);
         this.lender = new Lender(member, this.children, strategies, this.moveRequests);
         this.probation = new Probation(member, this.children, this.registry, quorums, this.effectiveSettings,
                 this.moveRequests);
         this.untried = new UntriedTypes(member, this.children, this.registry);
-        this.mapResponses = new MapResponseHandler(member, this.registry, this.startHandler, this.stops, this.pauses,
-                retryDelay);
+        this.mapResponses = new MapResponseHandler(member, this.registry, this.startHandler,
+                List.of(this.stops, this.updates, this.pauses), retryDelay);
 
         Promotions promotions = new Promotions(member, this.children, calls, this.roles, this.quarantine, this.limits,
                 this.arrivals, this.restarts);
@@ -155,7 +159,7 @@ final class CoordinatorParts {
                 this.restarts, this.moveRequests, this.migration, claims, promotions, unfit, decisions,
                 new PausedChildren(member, this.children, this.roles, claims, this.migration));
         this.requests = new OpenRequests(member, this.registry, this.moveRequests, this.stops, this.lateStarts,
-                this.starts, this.startHandler, this.pauses);
+                this.starts, this.startHandler, this.updates, this.pauses);
         this.reconciler = new Reconciler(member, this.children, this.registry, this.quorum, this.requests, localClaims,
                 this.quarantine);
         this.scan = new ChildScan(member, this.children, view, strategies, this.quorum.lease(),

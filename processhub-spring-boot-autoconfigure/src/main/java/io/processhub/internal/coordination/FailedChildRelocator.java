@@ -111,7 +111,7 @@ final class FailedChildRelocator {
         this.claims.transferToOwner(row, claim, others);
         if (this.registry.calls().isBusy(row.key())) {
             if (heir != null) {
-                this.moveRequests.pinRole(row.key(), claim.epoch(), heir.member());
+                this.moveRequests.pinRole(row.key(), heir.member());
             }
             String error = child.current().error();
             this.member.info("Child " + row.key() + " cannot run on this member and is being relocated. "
@@ -126,8 +126,7 @@ final class FailedChildRelocator {
                 this.relocations.cancelDeparture(row.key());
             }
             if (next != null) {
-                this.member.send(next.node(),
-                        new Message.MoveChild(row.key(), claim.epoch(), next.id(), lasts ? this.member.self() : null));
+                this.member.send(next.node(), new Message.PinChild(row.key(), lasts ? this.member.self() : null));
             }
         }
     }

@@ -12,8 +12,6 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
 import io.processhub.coordination.HubSettings;
-import io.processhub.internal.ProbationStatus;
-import io.processhub.internal.SourceStatus;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -25,6 +23,8 @@ import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.ProbationStatus;
+import io.processhub.internal.protocol.SourceStatus;
 import io.processhub.internal.protocol.StallStep;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.quorum.QuorumStatus;
@@ -352,7 +352,7 @@ public final class HubCoordinator {
                 this.parts.stops.begin(stop);
             }
             case CoordinatorInput.SetPaused request -> this.parts.pauses.begin(request);
-            case CoordinatorInput.Update update -> this.parts.registry.updateRequests().begin(update);
+            case CoordinatorInput.Update update -> this.parts.updates.begin(update);
             case CoordinatorInput.MapResponse answered -> this.parts.mapResponses.onResponse(answered);
             case CoordinatorInput.MapFailed failed -> this.parts.mapResponses.failed(failed);
             case CoordinatorInput.MapRejected refused -> this.parts.mapResponses.onRejected(refused);
@@ -442,6 +442,7 @@ public final class HubCoordinator {
             }
             case Message.StartChildren start -> this.parts.startHandler.receive(start);
             case Message.StartResponse answer -> this.parts.starts.receive(answer);
+            case Message.PinChild pin -> this.parts.moveRequests.receive(pin);
             case Message.MoveChild move -> {
                 this.handshake.publishChanges();
                 this.parts.moveRequests.receive(move);
@@ -474,9 +475,10 @@ public final class HubCoordinator {
                     this.parts.pauses.leaseRenewed();
                 }
             }
-            case Message.Operate _, Message.PollSource _, Message.SourcePolled _, Message.Watching _, Message.Stalls _,
-                    Message.PollWorker _, Message.WorkerStatus _, Message.RegistryBuckets _, CallMessage _,
-                    EntityMessage _, ErasureMessage _, LimitMessage _ -> {
+            case Message.Operate _, Message.PollSource _, Message.SourcePolled _, Message.Watching _,
+                    Message.Progress _, Message.Withdrawn _, Message.Stalls _, Message.PollWorker _,
+                    Message.WorkerStatus _, Message.RegistryBuckets _, CallMessage _, EntityMessage _, ErasureMessage _,
+                    LimitMessage _ -> {
                 // These messages bypass the coordinator.
             }
         }

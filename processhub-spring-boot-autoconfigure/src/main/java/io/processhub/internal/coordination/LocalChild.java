@@ -55,9 +55,6 @@ final class LocalChild {
 
     private final long stoppedAt;
 
-    /** Whether the next instance is the first one of a start request. */
-    private boolean requested;
-
     private final ReplicaCondition condition;
 
     private ChildPhase phase = ChildPhase.RUNNING;
@@ -114,7 +111,6 @@ final class LocalChild {
      */
     LocalChild(ChildRecord row, Claim claim, RestartPolicy policy, MapCalls.@Nullable Taken taken) {
         this.arriving = taken == null;
-        this.requested = taken != null && taken.requested();
         this.stoppedAt = (taken != null) ? taken.stoppedAt() : 0;
         this.spec = row.spec();
         this.revision = row.revision();
@@ -250,10 +246,8 @@ final class LocalChild {
 
     /** Return the action that starts the child's thread. */
     Effect.StartChild start() {
-        boolean first = this.requested;
-        this.requested = false;
         return new Effect.StartChild(this.spec, current(), this.startId, this.resumed || this.incarnation > 1,
-                this.stoppedAt, first);
+                this.stoppedAt);
     }
 
     /** Return the action that stops the child's thread. */

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Dispatches the registry map's responses to the components that are waiting for them.
  */
-record MapResponseHandler(LocalMember member, Registry registry, StartRequestHandler startHandler, StopRequests stops,
-        PauseRequests pauses, Duration retryDelay) {
+record MapResponseHandler(LocalMember member, Registry registry, StartRequestHandler startHandler,
+        List<RecordRequests<?>> requests, Duration retryDelay) {
 
     void onResponse(CoordinatorInput.MapResponse answer) {
         if (!this.registry.freshReads().ended(answer.call(), answer.records())) {
@@ -34,9 +34,7 @@ record MapResponseHandler(LocalMember member, Registry registry, StartRequestHan
             RegistryCommand command = commands.get(i);
             ChildRecord row = rows.get(i);
             this.registry.calls().applyResponse(command, row);
-            this.stops.onResponse(command, row);
-            this.registry.updateRequests().onResponse(command, row);
-            this.pauses.onResponse(command, row);
+            this.requests.forEach((kind) -> kind.onResponse(command, row));
         }
     }
 
@@ -75,9 +73,7 @@ record MapResponseHandler(LocalMember member, Registry registry, StartRequestHan
         List<RegistryCommand> commands = this.registry.calls().ended(failed.call());
         List<ChildKey> keys = commands.stream().map(RegistryCommand::key).toList();
         keys.forEach(this.startHandler::mapFailed);
-        commands.forEach(this.stops::onNoResponse);
-        commands.forEach(this.registry.updateRequests()::onNoResponse);
-        commands.forEach(this.pauses::onNoResponse);
+        this.requests.forEach((kind) -> commands.forEach(kind::onNoResponse));
         reconcileLater(keys);
     }
 
@@ -94,16 +90,18 @@ record MapResponseHandler(LocalMember member, Registry registry, StartRequestHan
         List<@Nullable ChildRecord> rows = new ArrayList<>();
         List<RegistryCommand> commands = this.registry.calls().ended(refused.call());
         for (int i = 0; i < commands.size(); i++) {
-            if (!refused.reasons().containsKey(commands.get(i).key())) {
-                done.add(commands.get(i));
+            RegistryCommand command = commands.get(i);
+            String reason = refused.reasons().get(command.key());
+            if (reason == null) {
+                done.add(command);
                 rows.add(refused.records().get(i));
+            }
+            else {
+                this.requests.forEach((kind) -> kind.onRejected(command, reason));
             }
         }
         onExecuted(done, rows);
         refused.reasons().forEach(this.startHandler::onRejected);
-        refused.reasons().forEach(this.stops::onRejected);
-        refused.reasons().forEach(this.registry.updateRequests()::onRejected);
-        refused.reasons().forEach(this.pauses::onRejected);
         reconcileLater(refused.reasons().keySet().stream().sorted().toList());
     }
 

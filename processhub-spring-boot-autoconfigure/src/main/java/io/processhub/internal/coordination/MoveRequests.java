@@ -206,8 +206,7 @@ final class MoveRequests {
     /** Handle a move order, either on the member that runs the child or on the target. */
     void receive(Message.MoveChild order) {
         if (order.target().equals(this.member.self())) {
-            this.pinned.add(order.key());
-            this.relocations.recordArrival(order);
+            receive(new Message.PinChild(order.key(), null));
             return;
         }
         Claim claim = this.view.claimOf(order.key(), this.member.self());
@@ -219,8 +218,13 @@ final class MoveRequests {
             .stream()
             .flatMap((row) -> row.claims().stream())
             .anyMatch((other) -> other.role() == Role.PASSIVE);
-        this.member.send(target.node(), hasStandby ? lasting(order.key(), order.epoch(), target.id()) : order);
+        this.member.send(target.node(), new Message.PinChild(order.key(), hasStandby ? this.member.self() : null));
         order(order.key(), target.id());
+    }
+
+    void receive(Message.PinChild pin) {
+        this.pinned.add(pin.key());
+        this.relocations.recordArrival(pin);
     }
 
     private void order(ChildKey key, MemberId target) {
@@ -238,15 +242,11 @@ final class MoveRequests {
     /**
      * Keep the active role on another member, as if the child had been relocated there.
      */
-    void pinRole(ChildKey key, long epoch, MemberId holder) {
+    void pinRole(ChildKey key, MemberId holder) {
         Member target = this.member.membership().findUp(holder);
         if (target != null) {
-            this.member.send(target.node(), lasting(key, epoch, holder));
+            this.member.send(target.node(), new Message.PinChild(key, this.member.self()));
         }
-    }
-
-    private Message.MoveChild lasting(ChildKey key, long epoch, MemberId target) {
-        return new Message.MoveChild(key, epoch, target, this.member.self());
     }
 
     void unpin(ChildKey key) {

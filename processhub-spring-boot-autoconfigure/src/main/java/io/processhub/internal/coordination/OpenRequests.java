@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * order of their precedence.
  */
 record OpenRequests(LocalMember member, Registry registry, MoveRequests moves, StopRequests stops,
-        LateStarts lateStarts, StartRequests starts, StartRequestHandler startHandler, PauseRequests pauses) {
+        LateStarts lateStarts, StartRequests starts, StartRequestHandler startHandler, UpdateRequests updates,
+        PauseRequests pauses) {
 
     /**
      * Advance a child's requests, and return whether all other decisions about it have to
@@ -22,7 +23,7 @@ record OpenRequests(LocalMember member, Registry registry, MoveRequests moves, S
         this.moves.reconcile(key, row);
         return this.registry.calls().isBusy(key) || repeatStop(row) || this.stops.reconcile(key, row)
                 || this.lateStarts.reconcile(key, row) || this.startHandler.reconcile(key, row)
-                || this.registry.updateRequests().reconcile(key) || this.pauses.reconcile(key, row);
+                || this.updates.reconcile(key, row) || this.pauses.reconcile(key, row);
     }
 
     /** Correct a record that has undone a stop, and return whether that was needed. */

@@ -31,7 +31,7 @@ final class Relocations {
     /** The start IDs of the children that were relocated from this member. */
     private final Map<ChildKey, Long> departed = new LinkedHashMap<>();
 
-    /** The children that were relocated to this member, and where they had failed. */
+    /** The children that were relocated to this member, and where they came from. */
     private final Map<ChildKey, MemberId> arrived = new LinkedHashMap<>();
 
     Relocations(LocalMember member, LocalChildren children, RegistryView view) {
@@ -55,11 +55,11 @@ final class Relocations {
     }
 
     /** Record a move to this member, which gives the child another attempt here. */
-    void recordArrival(Message.MoveChild order) {
-        remove(order.key());
-        MemberId failedOn = order.failedOn();
-        if (failedOn != null) {
-            this.arrived.put(order.key(), failedOn);
+    void recordArrival(Message.PinChild pin) {
+        remove(pin.key());
+        MemberId awayFrom = pin.awayFrom();
+        if (awayFrom != null) {
+            this.arrived.put(pin.key(), awayFrom);
         }
     }
 
@@ -92,9 +92,9 @@ final class Relocations {
         return this.arrived.keySet();
     }
 
-    private boolean mayMoveAgain(ChildKey key, MemberId failedOn) {
+    private boolean mayMoveAgain(ChildKey key, MemberId awayFrom) {
         LocalChild child = this.children.get(key);
-        return this.member.membership().staying().stream().noneMatch((other) -> other.id().equals(failedOn))
+        return this.member.membership().staying().stream().noneMatch((other) -> other.id().equals(awayFrom))
                 || child != null && (child.phase() == ChildPhase.PARKED
                         || !this.member.membership().self().canRun(child.spec()));
     }

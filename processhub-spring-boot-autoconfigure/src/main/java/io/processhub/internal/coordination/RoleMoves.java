@@ -54,7 +54,7 @@ record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migrati
                 if (replacement != null) {
                     this.roles.shareFailures(row, child);
                     if (needsPin(row, heir, owners.getFirst().id())) {
-                        this.moveRequests.pinRole(row.key(), held.epoch(), heir.member());
+                        this.moveRequests.pinRole(row.key(), heir.member());
                     }
                 }
                 this.moveRequests.unpin(row.key());

@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import io.processhub.ChildKey;
 import io.processhub.ChildSource;
 import io.processhub.Member;
-import io.processhub.internal.ProbationStatus;
-import io.processhub.internal.SourceStatus;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.ProbationStatus;
+import io.processhub.internal.protocol.SourceStatus;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 

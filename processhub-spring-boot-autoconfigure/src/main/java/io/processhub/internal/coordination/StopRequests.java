@@ -1,30 +1,22 @@
 package io.processhub.internal.coordination;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.StopResult;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.QuorumProtocol;
-import io.processhub.internal.registry.MapCalls;
-import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.registry.Registry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,66 +24,21 @@ import org.jspecify.annotations.Nullable;
  * record as removed. Each member that runs the child then stops it and releases its
  * claim.
  */
-final class StopRequests {
+final class StopRequests extends RecordRequests<StopRequests.Stop> {
 
-    private final LocalMember member;
-
-    private final RegistryView view;
-
-    private final MapCalls calls;
-
-    private final QuorumProtocol quorum;
-
-    private final Map<Long, Pending> pending = new LinkedHashMap<>();
-
-    private final Map<ChildKey, List<Stop>> byKey = new HashMap<>();
-
-    /**
-     * The children that appear to have ended. Their stop is acknowledged once a quorum
-     * confirms that this member is not cut off by a network partition.
-     */
-    private final Set<ChildKey> unconfirmed = new LinkedHashSet<>();
-
-    StopRequests(LocalMember member, RegistryView view, MapCalls calls, QuorumProtocol quorum) {
-        this.member = member;
-        this.view = view;
-        this.calls = calls;
-        this.quorum = quorum;
+    StopRequests(LocalMember member, Registry registry, QuorumProtocol quorum) {
+        super(member, registry, quorum);
     }
 
-    private static final class Pending {
+    static final class Stop extends Change {
 
-        private final CoordinatorInput.Stop call;
+        private final Ending ending;
 
         /**
-         * The timestamp that this request writes into the records it removes. It
+         * The timestamp that the request writes into the records it removes. It
          * identifies them as removed by this request, even after a retry.
          */
         private final long begunAt;
-
-        private final Map<ChildKey, Stop> open = new LinkedHashMap<>();
-
-        private final Map<ChildKey, List<MemberId>> stopped = new HashMap<>();
-
-        private final List<ChildError> errors = new ArrayList<>();
-
-        Pending(CoordinatorInput.Stop call, long begunAt) {
-            this.call = call;
-            this.begunAt = begunAt;
-        }
-
-    }
-
-    /** The stop of one child within one request. */
-    private static final class Stop {
-
-        private final Pending call;
-
-        /**
-         * The members that had a claim when the record was removed, or {@code null} until
-         * the registry map confirms the removal.
-         */
-        private @Nullable List<MemberId> holders;
 
         /**
          * The ID of the start request that created the child, or {@code null} if it is
@@ -99,163 +46,62 @@ final class StopRequests {
          */
         private @Nullable Long startId;
 
-        /**
-         * The members that had a claim when {@link #startId} was set, according to this
-         * member's copy of the registry.
-         */
-        private List<MemberId> before = List.of();
+        /** The members that had a claim when {@link #startId} was last set. */
+        private List<MemberId> holders = List.of();
 
-        /** Whether a removal may have been executed without a response. */
-        private boolean inDoubt;
-
-        private Instant removedAt = Instant.MIN;
-
-        /** When this member first observed that the child had ended on all members. */
-        private @Nullable Instant endedAt;
-
-        Stop(Pending call) {
-            this.call = call;
+        Stop(CoordinatorInput.Stop call, ChildKey key, long begunAt) {
+            super(call.request(), key);
+            this.ending = call.ending();
+            this.begunAt = begunAt;
         }
 
-        /**
-         * Remember which start request created the child, unless one is already
-         * remembered.
-         */
-        void bindTo(@Nullable ChildRecord row) {
+        /** Remember which start request created the child, unless that is known. */
+        private Stop bindTo(@Nullable ChildRecord row) {
             if (this.startId == null && row != null) {
                 this.startId = row.startId();
-                this.before = holders(row);
+                this.holders = holders(row);
             }
+            return this;
+        }
+
+        /** Any removal serves all stops of the child. */
+        @Override
+        boolean isSentAs(RegistryCommand command) {
+            return command instanceof RegistryCommand.Remove || command instanceof RegistryCommand.Withdraw;
         }
 
     }
 
     void begin(CoordinatorInput.Stop call) {
-        Pending pending = new Pending(call, this.member.nowAsRemoval());
-        if (this.quorum.status().isMissing()) {
-            call.keys().forEach((key) -> pending.errors.add(this.quorum.status().noQuorumError(key)));
-            complete(pending);
-            return;
-        }
-        this.pending.put(call.request(), pending);
-        // Extend the timeout by the longest grace period of the children.
-        Duration longestGrace = Duration.ZERO;
-        for (ChildKey key : call.keys()) {
-            ChildRecord row = this.view.get(key);
-            if (row != null && row.spec().shutdown().compareTo(longestGrace) > 0) {
-                longestGrace = row.spec().shutdown();
-            }
-            Stop stop = new Stop(pending);
-            stop.bindTo(row);
-            pending.open.put(key, stop);
-            this.byKey.computeIfAbsent(key, (k) -> new ArrayList<>(1)).add(stop);
-            this.member.work().soon(key);
-        }
-        long request = call.request();
-        this.member.later(call.timeout().plus(longestGrace), () -> expire(request));
-    }
-
-    /** Return the children that have pending stops. */
-    Set<ChildKey> keys() {
-        return this.byKey.keySet();
+        long now = this.member.nowAsRemoval();
+        begin(call.request(),
+                call.keys().stream().map((key) -> new Stop(call, key, now).bindTo(this.view.get(key))).toList(),
+                List.of(), call.timeout().plus(longestGrace(call.keys())));
     }
 
     /**
-     * Advance the stops of a child.
-     * @return whether a registry command was issued
+     * If known, the command names the start request that created the child. It then has
+     * no effect on a child that is started again before the command is executed or
+     * retried.
      */
-    boolean reconcile(ChildKey key, @Nullable ChildRecord row) {
-        List<Stop> stops = this.byKey.get(key);
-        if (stops == null) {
-            return false;
-        }
-        stops.forEach(this::repeatIfQuorumWasLost);
-        Stop next = stops.stream().filter((stop) -> stop.holders == null).findFirst().orElse(null);
-        if (next != null) {
-            this.calls.add(removal(next, key, row));
-            return true;
-        }
-        List.copyOf(stops)
-            .stream()
-            .filter((stop) -> hasEnded(stop, row) && isConfirmed(key, stop))
-            .forEach((stop) -> stopped(key, stop));
-        return false;
+    @Override
+    RegistryCommand command(Stop stop, @Nullable ChildRecord row) {
+        Long startId = stop.bindTo(row).startId;
+        return (startId == null) ? new RegistryCommand.Remove(stop.key, stop.begunAt, stop.ending)
+                : new RegistryCommand.Withdraw(stop.key, startId, stop.begunAt, stop.ending);
     }
 
-    /**
-     * Create the command that removes a child. If known, the command names the start
-     * request that created the child. It then has no effect on a child that is started
-     * again before the command is executed or retried.
-     */
-    private static RegistryCommand removal(Stop stop, ChildKey key, @Nullable ChildRecord row) {
-        stop.bindTo(row);
-        return (stop.startId == null) ? new RegistryCommand.Remove(key, stop.call.begunAt, stop.call.call.ending())
-                : new RegistryCommand.Withdraw(key, stop.startId, stop.call.begunAt, stop.call.call.ending());
-    }
-
-    private static List<MemberId> holders(ChildRecord row) {
-        return row.claims().stream().map(Claim::member).toList();
-    }
-
-    /**
-     * Repeat a removal that was executed before or during a loss of quorum. It may have
-     * been written during a network partition, and discarded when the partition healed.
-     */
-    private void repeatIfQuorumWasLost(Stop stop) {
-        if (stop.holders != null && stop.removedAt.isBefore(this.quorum.lease().validSince())) {
-            stop.holders = null;
-            stop.inDoubt = true;
-            stop.endedAt = null;
-        }
-    }
-
-    /**
-     * Return whether a quorum has confirmed this member's lease since the child ended.
-     * Without that confirmation, the other side of a partition could have taken over the
-     * child without knowing that it was stopped.
-     */
-    private boolean isConfirmed(ChildKey key, Stop stop) {
-        if (!this.quorum.voting().isRequired()) {
-            return true;
-        }
-        Instant overAt = stop.endedAt;
-        if (overAt == null) {
-            stop.endedAt = this.member.now();
-            this.quorum.lease().renewSoon();
-        }
-        else if (this.quorum.lease().isConfirmedSince(overAt)) {
-            return true;
-        }
-        this.unconfirmed.add(key);
-        return false;
-    }
-
-    /** Continue the stops that were waiting for a lease confirmation. */
-    void leaseRenewed() {
-        this.member.work().soon(this.unconfirmed);
-        this.unconfirmed.clear();
-    }
-
-    /**
-     * Return whether the stopped child has ended on all members, or has been started
-     * again.
-     */
-    private boolean hasEnded(Stop stop, @Nullable ChildRecord row) {
-        return row == null || !Objects.equals(row.startId(), stop.startId)
+    /** Wait until the child has ended on all members, or has been started again. */
+    @Override
+    void awaitEffect(Stop stop, @Nullable ChildRecord row) {
+        boolean ended = row == null || !Objects.equals(row.startId(), stop.startId)
                 || row.isRemoved() && row.claims().stream().allMatch((claim) -> this.member.isDown(claim.member()));
+        if (ended && isConfirmed(stop)) {
+            end(stop, null);
+        }
     }
 
-    private void fail(Stop stop, ChildError error) {
-        stop.call.errors.add(error);
-        close(error.key(), stop);
-    }
-
-    private void stopped(ChildKey key, Stop stop) {
-        stop.call.stopped.put(key, stop.holders == null ? List.of() : stop.holders);
-        close(key, stop);
-    }
-
-    /** Advance the waiting stops if the executed command was a removal. */
+    @Override
     void onResponse(RegistryCommand command, @Nullable ChildRecord row) {
         switch (command) {
             case RegistryCommand.Remove remove -> onResponse(remove.key(), remove.now(), null, row);
@@ -273,19 +119,19 @@ final class StopRequests {
                 : !known.isRemoved() && known.isNewerThan(row) && row.isSettled())) {
             return;
         }
-        for (Stop stop : List.copyOf(this.byKey.getOrDefault(key, List.of()))) {
+        for (Stop stop : changesOf(key)) {
             if (row != null && !row.isRemoved() && startId != null && startId != row.startId()) {
                 if (startId.equals(stop.startId)) {
-                    onStartedAgain(key, stop);
+                    onStartedAgain(stop);
                 }
             }
             else if (row != null && (row.removedAt() == now || !row.claims().isEmpty())) {
                 stop.startId = row.startId();
                 stop.holders = holders(row);
-                stop.removedAt = this.member.now();
+                stop.writtenAt = this.member.now();
             }
-            else if (stop.holders == null) {
-                fail(stop, new ChildError.NotFound(key));
+            else if (stop.writtenAt == null) {
+                end(stop, new ChildError.NotFound(key));
             }
         }
     }
@@ -296,73 +142,25 @@ final class StopRequests {
      * expected child, so the stop is complete. Otherwise this member's copy of the
      * registry was outdated, and the current child must still be stopped.
      */
-    private void onStartedAgain(ChildKey key, Stop stop) {
-        if (stop.inDoubt && stop.before.isEmpty()) {
-            fail(stop, new ChildError.NotFound(key));
-        }
-        else if (stop.inDoubt) {
-            stop.holders = stop.before;
-            stopped(key, stop);
+    private void onStartedAgain(Stop stop) {
+        if (stop.inDoubt) {
+            end(stop, stop.holders.isEmpty() ? new ChildError.NotFound(stop.key) : null);
         }
         else {
             stop.startId = null;
         }
     }
 
-    /** Record that the outcome of a command is unknown, if it was a removal. */
-    void onNoResponse(RegistryCommand command) {
-        if (command instanceof RegistryCommand.Remove || command instanceof RegistryCommand.Withdraw) {
-            this.byKey.getOrDefault(command.key(), List.of())
-                .stream()
-                .filter((stop) -> stop.holders == null)
-                .forEach((stop) -> stop.inDoubt = true);
-        }
+    @Override
+    List<MemberId> awaited(Stop stop) {
+        return stop.holders;
     }
 
-    /** Fail the stops whose removal the durable store has rejected. */
-    void onRejected(ChildKey key, String reason) {
-        for (Stop stop : List.copyOf(this.byKey.getOrDefault(key, List.of()))) {
-            if (stop.holders == null) {
-                fail(stop, stop.inDoubt ? new ChildError.TimedOut(key, "the registry map")
-                        : new ChildError.NotStored(key, reason));
-            }
-        }
-    }
-
-    private void expire(long request) {
-        Pending pending = this.pending.get(request);
-        if (pending != null) {
-            new TreeMap<>(pending.open).forEach(this::timeOut);
-        }
-    }
-
-    private void timeOut(ChildKey key, Stop stop) {
-        String waitedFor = (stop.holders == null) ? "the registry map"
-                : String.join(", ", stop.holders.stream().map(MemberId::value).toList());
-        fail(stop, new ChildError.TimedOut(key, waitedFor));
-    }
-
-    private void close(ChildKey key, Stop stop) {
-        this.byKey.computeIfPresent(key, (k, stops) -> {
-            stops.remove(stop);
-            return stops.isEmpty() ? null : stops;
-        });
-        stop.call.open.remove(key);
-        if (stop.call.open.isEmpty() && this.pending.remove(stop.call.call.request()) != null) {
-            complete(stop.call);
-        }
-    }
-
-    private void complete(Pending pending) {
+    @Override
+    Effect completion(long request, List<Stop> done, List<ChildError> errors) {
         Map<ChildKey, List<MemberId>> stopped = new LinkedHashMap<>();
-        for (ChildKey key : pending.call.keys()) {
-            List<MemberId> members = pending.stopped.get(key);
-            if (members != null) {
-                stopped.put(key, members);
-            }
-        }
-        StopResult result = new StopResult(stopped, pending.errors);
-        this.member.outbox().add(new Effect.CompleteStop(pending.call.request(), result));
+        done.forEach((stop) -> stopped.put(stop.key, stop.holders));
+        return new Effect.CompleteStop(request, new StopResult(stopped, errors));
     }
 
 }

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.coordination.Loan.Result;
 import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.ProbationStatus;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.restart.WorkStatus;
 import org.jspecify.annotations.Nullable;

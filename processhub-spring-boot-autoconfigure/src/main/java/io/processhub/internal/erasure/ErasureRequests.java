@@ -2,15 +2,10 @@ package io.processhub.internal.erasure;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
@@ -24,12 +19,11 @@ import io.processhub.internal.protocol.ErasureMessage.ErasureResponse;
 import io.processhub.internal.protocol.ErasureMessage.Step;
 import io.processhub.internal.protocol.ErasureMessage.UnfinishedWork;
 import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.MemberRequests;
 import io.processhub.internal.runtime.Scheduler;
 
 /** Sends the requests of this member's erasures to workers. Thread-safe. */
 public final class ErasureRequests {
-
-    private static final Duration RESEND_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -45,9 +39,7 @@ public final class ErasureRequests {
 
     private final ErasureHost host;
 
-    private final AtomicLong numbers = new AtomicLong(ThreadLocalRandom.current().nextLong());
-
-    private final Map<Long, BlockingQueue<ErasureResponse>> pending = new ConcurrentHashMap<>();
+    private final MemberRequests<ErasureResponse> requests = new MemberRequests<>();
 
     public ErasureRequests(Cluster cluster, ErasureHost host) {
         this.cluster = cluster;
@@ -55,10 +47,7 @@ public final class ErasureRequests {
     }
 
     public void receive(ErasureResponse response) {
-        BlockingQueue<ErasureResponse> waiting = this.pending.get(response.request());
-        if (waiting != null) {
-            waiting.add(response);
-        }
+        this.requests.receive(response.request(), response);
     }
 
     /** Let a worker run or preview an erasure, and wait for its result. */
@@ -130,25 +119,27 @@ public final class ErasureRequests {
         }
 
         private ErasureResponse request(Member worker, Step step) {
-            long number = ErasureRequests.this.numbers.incrementAndGet();
-            BlockingQueue<ErasureResponse> responses = new LinkedBlockingQueue<>();
-            ErasureRequests.this.pending.put(number, responses);
-            try {
-                for (long left = TIMEOUT.dividedBy(RESEND_INTERVAL); left > 0 && isPresent(worker); left--) {
-                    send(worker, number, step);
-                    ErasureResponse response = responses.poll(RESEND_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                    if (response != null) {
-                        return response;
-                    }
+            CompletableFuture<ErasureResponse> response = ErasureRequests.this.requests.repeat(TIMEOUT, (number) -> {
+                if (!isPresent(worker)) {
+                    throw missing(worker);
                 }
+                send(worker, number, step);
+            });
+            try {
+                return response.get();
             }
             catch (InterruptedException ex) {
+                response.cancel(false);
                 Thread.currentThread().interrupt();
+                throw missing(worker);
             }
-            finally {
-                ErasureRequests.this.pending.remove(number);
+            catch (ExecutionException ex) {
+                throw missing(worker);
             }
-            throw new ProcessHubException("Member " + worker.id() + " has left or does not respond");
+        }
+
+        private static ProcessHubException missing(Member worker) {
+            return new ProcessHubException("Member " + worker.id() + " has left or does not respond");
         }
 
         private boolean isPresent(Member worker) {
@@ -161,9 +152,9 @@ public final class ErasureRequests {
                             this.selector.id(), this.selector.prefix(), this.selector.group()));
         }
 
+        /** Send a step whose responses are not needed. */
         private void notifyWorkers(Step step) {
-            ErasureRequests.this.host.workers()
-                .forEach((worker) -> send(worker, ErasureRequests.this.numbers.incrementAndGet(), step));
+            ErasureRequests.this.host.workers().forEach((worker) -> send(worker, 0, step));
         }
 
         private synchronized void renew() {

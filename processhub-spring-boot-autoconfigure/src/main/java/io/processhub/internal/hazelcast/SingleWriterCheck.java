@@ -101,7 +101,8 @@ public final class SingleWriterCheck implements AutoCloseable {
         String current = this.node.get();
         if (current != null) {
             this.own = current;
-            this.heartbeat.beat(current, current, false, "");
+            // Only a row with a node deletes the stale ones.
+            this.heartbeat.beat(current, "writer", false, "");
         }
         return current != null;
     }

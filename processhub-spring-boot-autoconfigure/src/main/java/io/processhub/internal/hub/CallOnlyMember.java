@@ -45,6 +45,7 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hos
             case LimitMessage.Activity activity -> this.hosting.delivery().receive(activity);
             case CallMessage call -> this.calling.calls().receive(call);
             case Message.Watching watching -> this.calling.notifications().receive(watching);
+            case Message.Progress progress -> this.calling.notifications().receive(progress);
             case Message.RegistryBuckets buckets -> this.workers.receive(buckets);
             case Message.WorkerStatus status -> {
                 if (!this.workers.members().contains(status.member())) {
@@ -76,7 +77,7 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hos
         @Override
         public void nodesChanged(String self, List<String> nodes) {
             CallOnlyMember.this.calling.notifications().nodesChanged(self, nodes);
-            CallOnlyMember.this.hosting.delivery().cancellations().workersChanged(self, nodes);
+            CallOnlyMember.this.hosting.delivery().cancellations().workersChanged(nodes);
             CallOnlyMember.this.workers.nodesChanged(self, nodes);
         }
 

@@ -26,7 +26,7 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
     public void nodesChanged(String self, List<String> nodes) {
         this.address.check();
         this.states.nodesChanged(nodes);
-        this.hosting.delivery().cancellations().workersChanged(self, nodes);
+        this.hosting.delivery().cancellations().workersChanged(nodes);
         this.view.post(new CoordinatorInput.NodesChanged(self, nodes));
     }
 
@@ -44,10 +44,10 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
                 this.calling.notifications().renewSoon();
                 this.view.post(new CoordinatorInput.Received(hello));
             }
-            case Message.Watching watching -> {
-                this.calling.notifications().receive(watching);
-                watching.withdrawals().forEach(this.hosting.delivery().cancellations()::receive);
-            }
+            case Message.Watching watching -> this.calling.notifications().receive(watching);
+            case Message.Progress progress -> this.calling.notifications().receive(progress);
+            case Message.Withdrawn withdrawn ->
+                withdrawn.hints().forEach(this.hosting.delivery().cancellations()::receive);
             case Message.PollWorker poll -> this.callers.receive(poll);
             case Message.Stalls report -> this.control.stalls().receive(report);
             case ErasureMessage erasure -> this.erasures.receive(erasure);

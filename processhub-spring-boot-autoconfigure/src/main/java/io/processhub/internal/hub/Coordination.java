@@ -9,12 +9,12 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Ownership;
 import io.processhub.Quorum;
-import io.processhub.internal.ProbationStatus;
-import io.processhub.internal.SourceStatus;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EffectiveSettings;
+import io.processhub.internal.protocol.ProbationStatus;
 import io.processhub.internal.protocol.SharedSettings;
+import io.processhub.internal.protocol.SourceStatus;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 

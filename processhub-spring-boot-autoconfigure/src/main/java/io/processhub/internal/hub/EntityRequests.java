@@ -34,8 +34,7 @@ import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.type.ChildClient;
 
 /**
- * Activates entities, and applies the requests for a child to an entity.
- * Thread-safe.
+ * Activates entities, and applies the requests for a child to an entity. Thread-safe.
  */
 record EntityRequests(ChildLocator locator, Requests requests, LocalRanges ranges, EntityDirectory directory,
         Reactivation reactivation, EntityStarts starts) {

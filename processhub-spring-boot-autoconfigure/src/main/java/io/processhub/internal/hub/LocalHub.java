@@ -30,8 +30,6 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.coordination.HubSettings;
-import io.processhub.internal.ProbationStatus;
-import io.processhub.internal.SourceStatus;
 import io.processhub.internal.call.CallerContext;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.erasure.ErasureScope;
@@ -51,7 +49,9 @@ import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Message.Operate.Operation;
+import io.processhub.internal.protocol.ProbationStatus;
 import io.processhub.internal.protocol.ScheduleKeys;
+import io.processhub.internal.protocol.SourceStatus;
 import io.processhub.internal.query.StateReader;
 import io.processhub.internal.query.Watches;
 import io.processhub.internal.runtime.Arbiter;
@@ -320,9 +320,8 @@ public final class LocalHub implements Hub {
     @Override
     public CompletableFuture<Void> move(ChildKey key, MemberId target) {
         return guard(this.run.hosting().entityRequests().move(key, target),
-                (moved) -> (moved.equals(key) || EntityKeys.isEntity(key)
-                        && EntityKeys.isEntity(moved) && EntityRanges.of(moved).equals(EntityRanges.of(key)))
-                        && !target.equals(localMember().id()),
+                (moved) -> (moved.equals(key) || EntityKeys.isEntity(key) && EntityKeys.isEntity(moved)
+                        && EntityRanges.of(moved).equals(EntityRanges.of(key))) && !target.equals(localMember().id()),
                 "move()");
     }
 

@@ -97,8 +97,7 @@ final class PeriodicWork {
         this.callScheduler = new Scheduler("processhub-" + setup.hubId() + "-calls");
         this.host = hosting.threads().host();
         this.entityRequests = hosting.entityRequests();
-        this.entities = new Entities(
-                hosting.threads()::isAlive,
+        this.entities = new Entities(hosting.threads()::isAlive,
                 (key) -> calling.calls().call(key, Reactivation.ACTIVATE, new Object[0], ChildClient.TIMEOUT),
                 (key) -> member.locator().isResponsibleFor(key) && !hosting.delivery().erasures().holds(key),
                 member.background(), setup.types(), setup.states());
@@ -161,8 +160,7 @@ final class PeriodicWork {
         startWhen(used, this.undefinedRanges);
         if (!types.isEmpty() && this.host.lease().isRequired()) {
             RangeStarter starter = new RangeStarter(types, view.records(),
-                    () -> this.member.isReady() && view.knowsAllNodes()
-                            && !view.isRedistributing(),
+                    () -> this.member.isReady() && view.knowsAllNodes() && !view.isRedistributing(),
                     this.member.locator()::ownedOf, this.member.requests()::activate);
             start(Job.onDemand(Job.TICK, "start the remaining ranges", starter::startNext).orEvery(SECOND).blocking());
         }
@@ -189,7 +187,8 @@ final class PeriodicWork {
         TransactionalStore database = this.setup.states().store().database();
         if (database != null) {
             this.progress.watchMessages(poll("poll the stored messages", this.messages));
-            poll("delete expired messages and keys", new MessagePurge(database, this.member.locator()::isResponsibleFor));
+            poll("delete expired messages and keys",
+                    new MessagePurge(database, this.member.locator()::isResponsibleFor));
             this.hosting.delivery().jobs().forEach(this::start);
         }
         poll("search for stored types that no member defines", this.undefinedTypes);

@@ -1,23 +1,22 @@
 package io.processhub.internal.hub;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Member;
-import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.MemberRequests;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.time.Polling;
@@ -33,11 +32,7 @@ final class SourceRefreshes {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /**
-     * How often a request is resent. It may have been lost, or have reached a member that
-     * does not poll the source yet.
-     */
-    private static final Duration RESEND_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final LocalHub hub;
 
@@ -45,7 +40,7 @@ final class SourceRefreshes {
 
     private final Supplier<@Nullable ChildSources> sources;
 
-    private final Map<Long, CompletableFuture<Message.SourcePolled>> responses = new ConcurrentHashMap<>();
+    private final MemberRequests<Message.SourcePolled> requests = new MemberRequests<>();
 
     SourceRefreshes(LocalHub hub, Cluster cluster, Supplier<@Nullable ChildSources> sources) {
         this.hub = hub;
@@ -73,49 +68,61 @@ final class SourceRefreshes {
     }
 
     private void refreshAll() throws InterruptedException {
-        List<Request> requests = new ArrayList<>();
-        ChildSources.pollers(this.hub).keySet().forEach((source) -> requests.add(new Request(source)));
-        requests.forEach((request) -> this.responses.put(request.number, request.response));
+        this.hub.run().gate().requireChanges();
+        Map<String, CompletableFuture<Message.SourcePolled>> responses = new TreeMap<>();
+        // A request may be lost, or reach a member that does not poll the source yet.
+        ChildSources.pollers(this.hub)
+            .keySet()
+            .forEach(
+                    (source) -> responses.put(source, this.requests.repeat(TIMEOUT, (number) -> send(source, number))));
         try {
-            await(requests);
+            await(responses);
         }
         finally {
-            requests.forEach((request) -> this.responses.remove(request.number));
+            responses.values().forEach((response) -> response.cancel(false));
         }
-        for (Request request : requests) {
-            String failure = request.response.join().failure();
-            if (failure != null) {
-                throw new ProcessHubException("The refresh of source '" + request.source + "' failed: " + failure);
+        responses.forEach((source, response) -> {
+            if (response.join().failure() instanceof String failure) {
+                throw new ProcessHubException("The refresh of source '" + source + "' failed: " + failure);
             }
+        });
+    }
+
+    private void send(String source, long number) {
+        Member poller = ChildSources.pollers(this.hub).get(source);
+        if (poller != null) {
+            this.cluster.send(poller.node(), new Message.PollSource(this.hub.localMember().node(), number, source));
         }
     }
 
-    private void await(List<Request> requests) throws InterruptedException {
-        BooleanSupplier complete = () -> requests.stream().allMatch(Request::isComplete);
-        for (long attempt = 0; attempt < TIMEOUT.dividedBy(RESEND_INTERVAL); attempt++) {
-            this.hub.run().gate().requireChanges();
-            Map<String, Member> pollers = ChildSources.pollers(this.hub);
-            requests.forEach((request) -> request.send(pollers.get(request.source)));
-            if (Polling.await(complete, RESEND_INTERVAL)) {
+    private void await(Map<String, CompletableFuture<Message.SourcePolled>> responses) throws InterruptedException {
+        for (long left = TIMEOUT.dividedBy(CHECK_INTERVAL); left > 0; left--) {
+            if (Polling.await(() -> responses.values().stream().allMatch(this::isComplete), CHECK_INTERVAL)) {
                 return;
             }
+            this.hub.run().gate().requireChanges();
         }
-        if (!this.hub.quorum().held()) {
-            throw new NoQuorumException(this.hub.id(), this.hub.quorum());
-        }
-        throw new ProcessHubException("The refresh of the sources "
-                + requests.stream().filter((request) -> !request.isComplete()).map((request) -> request.source).toList()
-                + " did not complete within " + TIMEOUT.toSeconds() + " s. A source may be blocked, or be polled by a "
+        List<String> open = responses.keySet()
+            .stream()
+            .filter((source) -> !isComplete(Objects.requireNonNull(responses.get(source))))
+            .toList();
+        throw new ProcessHubException("The refresh of the sources " + open + " did not complete within "
+                + TIMEOUT.toSeconds() + " s. A source may be blocked, or be polled by a "
                 + "member that is still starting. The hub keeps polling.");
+    }
+
+    private boolean isComplete(CompletableFuture<Message.SourcePolled> response) {
+        return response.state() == Future.State.SUCCESS
+                && response.join().versions().entrySet().stream().allMatch((changed) -> {
+                    ChildRecord row = this.hub.registry().row(changed.getKey());
+                    return row != null && row.version() >= changed.getValue();
+                });
     }
 
     /** Handle a message without blocking. Called on a Hazelcast thread. */
     void receive(Message message) {
         if (message instanceof Message.SourcePolled polled) {
-            CompletableFuture<Message.SourcePolled> response = this.responses.get(polled.request());
-            if (response != null) {
-                response.complete(polled);
-            }
+            this.requests.receive(polled.request(), polled);
         }
         ChildSources local = this.sources.get();
         if (message instanceof Message.PollSource poll && local != null) {
@@ -133,34 +140,6 @@ final class SourceRefreshes {
             }
         }
         return versions;
-    }
-
-    private final class Request {
-
-        private final long number = ThreadLocalRandom.current().nextLong();
-
-        private final CompletableFuture<Message.SourcePolled> response = new CompletableFuture<>();
-
-        private final String source;
-
-        Request(String source) {
-            this.source = source;
-        }
-
-        void send(@Nullable Member poller) {
-            if (poller != null && !this.response.isDone()) {
-                SourceRefreshes.this.cluster.send(poller.node(), new Message.PollSource(
-                        SourceRefreshes.this.hub.localMember().node(), this.number, this.source));
-            }
-        }
-
-        boolean isComplete() {
-            return this.response.isDone() && this.response.join().versions().entrySet().stream().allMatch((changed) -> {
-                ChildRecord row = SourceRefreshes.this.hub.registry().row(changed.getKey());
-                return row != null && row.version() >= changed.getValue();
-            });
-        }
-
     }
 
 }

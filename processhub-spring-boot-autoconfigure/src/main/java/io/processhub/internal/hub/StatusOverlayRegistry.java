@@ -61,9 +61,7 @@ public record StatusOverlayRegistry(MemberId self, RegistryView view, SortedReco
      */
     public Map<ChildKey, Optional<ChildRecord>> findEntities(Collection<ChildKey> keys) {
         Map<ChildKey, Optional<ChildRecord>> found = new ConcurrentHashMap<>();
-        keys.stream()
-            .filter((key) -> !EntityKeys.isEntity(key))
-            .forEach((key) -> found.put(key, this.view.find(key)));
+        keys.stream().filter((key) -> !EntityKeys.isEntity(key)).forEach((key) -> found.put(key, this.view.find(key)));
         this.entities
             .manage(EntityMessage.Action.FIND, keys.stream().filter((key) -> !found.containsKey(key)).toList(),
                     EntityDirectory.LOOKUP_TIMEOUT)

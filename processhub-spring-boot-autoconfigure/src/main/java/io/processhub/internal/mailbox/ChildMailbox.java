@@ -425,15 +425,6 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      * calls.
      */
     public synchronized List<MailboxWork> closeAfterFirstCall(Duration timeout) {
-        awaitFirstCall(timeout);
-        return drain(null);
-    }
-
-    /**
-     * Wait until a call or a message is queued for a bean that does not exist yet.
-     * @return {@code false} after the timeout, or if the mailbox is closed
-     */
-    public synchronized boolean awaitFirstCall(Duration timeout) {
         long end = Time.after(timeout);
         try {
             while (!this.called && !this.closed && end - Time.nanos() > 0) {
@@ -443,11 +434,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
         }
-        return this.called && !this.closed;
-    }
-
-    public synchronized boolean runsSeveralCalls() {
-        return this.running.size() > 1;
+        return drain(null);
     }
 
     public synchronized boolean isClosed() {

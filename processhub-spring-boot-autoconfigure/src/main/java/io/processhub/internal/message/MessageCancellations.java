@@ -63,8 +63,6 @@ public final class MessageCancellations {
     private final CoalescingTasks<String> checker = new CoalescingTasks<>("processhub-cancel-check", (_) -> check(),
             (_, failure) -> log.debug("Failed to check whether running messages have been canceled.", failure));
 
-    private volatile String self = "";
-
     private volatile List<String> workers = List.of();
 
     private record Running(StoredMessage message, Cancellation cancellation, long since) {
@@ -79,8 +77,7 @@ public final class MessageCancellations {
         return this.job;
     }
 
-    public void workersChanged(String local, List<String> nodes) {
-        this.self = local;
+    public void workersChanged(List<String> nodes) {
         this.workers = List.copyOf(nodes);
     }
 
@@ -100,7 +97,7 @@ public final class MessageCancellations {
     public synchronized void flush() {
         List<Withdrawal> hints = this.unsent.take();
         if (!hints.isEmpty()) {
-            Message notification = new Message.Watching(this.self, List.of(), List.of(), List.of(), null, hints);
+            Message notification = new Message.Withdrawn(hints);
             this.workers.forEach((node) -> this.cluster.send(node, notification));
         }
     }

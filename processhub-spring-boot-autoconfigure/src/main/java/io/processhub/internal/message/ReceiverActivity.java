@@ -11,9 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
@@ -26,6 +23,7 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LimitMessage.Activity;
 import io.processhub.internal.protocol.LimitMessage.Inquiry;
 import io.processhub.internal.protocol.LimitMessage.ReceiverStatus;
+import io.processhub.internal.runtime.MemberRequests;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.time.Time;
@@ -51,9 +49,7 @@ final class ReceiverActivity {
     /** Until when the last attempt of each type is recent. */
     private final Map<String, Long> advancing = new ConcurrentHashMap<>();
 
-    private final AtomicLong numbers = new AtomicLong(ThreadLocalRandom.current().nextLong());
-
-    private final Map<Long, CompletableFuture<Optional<Activity>>> pending = new ConcurrentHashMap<>();
+    private final MemberRequests<Activity> inquiries = new MemberRequests<>();
 
     private final Receivers receivers;
 
@@ -178,8 +174,7 @@ final class ReceiverActivity {
     }
 
     void receive(Activity activity) {
-        Optional.ofNullable(this.pending.get(activity.request()))
-            .ifPresent((response) -> response.complete(Optional.of(activity)));
+        this.inquiries.receive(activity.request(), activity);
     }
 
     /** Query the members of some receivers. This method blocks. */
@@ -226,13 +221,11 @@ final class ReceiverActivity {
         if (self.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        long number = this.numbers.incrementAndGet();
-        CompletableFuture<Optional<Activity>> response = new CompletableFuture<>();
-        this.pending.put(number, response);
-        this.members.cluster().send(member.node(), new Inquiry(self.get().node(), number, List.copyOf(keys)));
-        Duration timeout = TIMEOUT.plus(this.members.cluster().roundTrip().multipliedBy(3));
-        return response.completeOnTimeout(Optional.empty(), timeout.toNanos(), TimeUnit.NANOSECONDS)
-            .whenComplete((_, _) -> this.pending.remove(number));
+        return this.inquiries
+            .send(TIMEOUT.plus(this.members.cluster().roundTrip().multipliedBy(3)),
+                    (number) -> this.members.cluster()
+                        .send(member.node(), new Inquiry(self.get().node(), number, List.copyOf(keys))))
+            .handle((activity, _) -> Optional.ofNullable(activity));
     }
 
     /**

@@ -12,8 +12,8 @@ import io.processhub.ChildKey;
  * move
  * @param reservedEpochs how many epochs after its own a claim may use
  */
-public record ChildTraits(boolean startsOnDemand, boolean stateOutlivesRecord,
-        boolean neverOverlaps, int reservedEpochs) {
+public record ChildTraits(boolean startsOnDemand, boolean stateOutlivesRecord, boolean neverOverlaps,
+        int reservedEpochs) {
 
     private static final ChildTraits ORDINARY = new ChildTraits(false, false, false, 0);
 

@@ -11,7 +11,6 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.MemberId;
-import io.processhub.internal.SourceStatus;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
@@ -292,16 +291,8 @@ public sealed interface CoordinatorInput {
     /**
      * A child instance has ended: its thread has terminated and its bean has been
      * destroyed.
-     *
-     * @param deleted whether its record has to end as {@link Ending#DELETED}
      */
-    record ChildExited(ChildKey key, long epoch, int incarnation, ExitReason reason,
-            boolean deleted) implements CoordinatorInput {
-
-        public ChildExited(ChildKey key, long epoch, int incarnation, ExitReason reason) {
-            this(key, epoch, incarnation, reason, false);
-        }
-
+    record ChildExited(ChildKey key, long epoch, int incarnation, ExitReason reason) implements CoordinatorInput {
     }
 
     /**

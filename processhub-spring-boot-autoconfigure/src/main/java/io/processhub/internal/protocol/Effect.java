@@ -115,13 +115,11 @@ public sealed interface Effect {
      * {@link io.processhub.ChildRecord#startId()})
      * @param resumed whether the child may have run before
      * @param stoppedAt when the child was stopped before this start, or 0 if unknown
-     * @param requested whether this is certainly the first instance of a start request
      */
-    record StartChild(ChildSpec spec, Claim claim, long startId, boolean resumed, long stoppedAt,
-            boolean requested) implements Effect {
+    record StartChild(ChildSpec spec, Claim claim, long startId, boolean resumed, long stoppedAt) implements Effect {
 
         public StartChild(ChildSpec spec, Claim claim, long startId) {
-            this(spec, claim, startId, false, 0, false);
+            this(spec, claim, startId, false, 0);
         }
 
         /** Describe an entity within a range, which has no record in the registry. */

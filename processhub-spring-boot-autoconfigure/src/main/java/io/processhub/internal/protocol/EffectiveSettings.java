@@ -9,8 +9,6 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.Role;
-import io.processhub.internal.ProbationStatus;
-import io.processhub.internal.SourceStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

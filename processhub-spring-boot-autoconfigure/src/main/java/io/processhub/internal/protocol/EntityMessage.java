@@ -11,9 +11,7 @@ import io.processhub.ProcessHubEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message about the entities within ranges. These messages bypass the coordinator. A
- * lookup can also return the {@link ChildHistory} of any child, so that members without
- * that feature still respond to it.
+ * A message about the entities within ranges. These messages bypass the coordinator.
  */
 public sealed interface EntityMessage extends Message {
 
@@ -49,13 +47,8 @@ public sealed interface EntityMessage extends Message {
 
     }
 
-    /**
-     * Requests an action on those of the given entities that are active.
-     *
-     * @param maxFailures if positive, requests the children's histories instead
-     */
-    record ManageEntities(String replyTo, long request, Action action, List<ChildKey> keys,
-            int maxFailures) implements EntityMessage {
+    /** Requests an action on those of the given entities that are active. */
+    record ManageEntities(String replyTo, long request, Action action, List<ChildKey> keys) implements EntityMessage {
     }
 
     /** What can be requested for an active entity. */
@@ -71,13 +64,14 @@ public sealed interface EntityMessage extends Message {
      * @param arrival the last move of the entity's range, if the request has named one
      * entity
      */
-    record EntityRecords(long request, List<ChildRecord> records, @Nullable Arrival arrival,
-            List<ChildHistory> histories) implements EntityMessage {
+    record EntityRecords(long request, List<ChildRecord> records, @Nullable Arrival arrival) implements EntityMessage {
+    }
 
-        public EntityRecords(long request, List<ChildRecord> records) {
-            this(request, records, null, List.of());
-        }
+    /** Requests what the receiver knows about the runs of any children. */
+    record ListHistories(String replyTo, long request, List<ChildKey> keys, int maxFailures) implements EntityMessage {
+    }
 
+    record Histories(long request, List<ChildHistory> histories) implements EntityMessage {
     }
 
     /**

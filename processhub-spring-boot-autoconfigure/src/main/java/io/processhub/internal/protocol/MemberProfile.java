@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.processhub.internal.ProbationStatus;
-import io.processhub.internal.SourceStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -16,8 +16,6 @@ import java.util.stream.Stream;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.internal.ProbationStatus;
-import io.processhub.internal.SourceStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,8 +13,6 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.internal.ProbationStatus;
-import io.processhub.internal.SourceStatus;
 import io.processhub.internal.restart.RestartSummary;
 import io.processhub.internal.restart.WorkStatus;
 import org.jspecify.annotations.Nullable;
@@ -23,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * A message between members. Messages may be lost, delayed, duplicated or reordered, so
  * correctness never depends on the delivery of a single message.
  */
-public sealed interface Message
-        permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse, Message.MoveChild,
-        Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren, Message.ChildrenPrepared,
-        Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest, Message.SyncRequest, Message.SyncEnd,
-        Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled, Message.Watching, Message.Stalls,
-        Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets, Message.StartPermitRequest,
-        Message.StartPermits, Message.PermittedMoves, Message.ActiveFailures, Message.LoanRequest, Message.LoanOffer,
-        VotingMessage, CallMessage, EntityMessage, ErasureMessage, LimitMessage {
+public sealed interface Message permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse,
+        Message.MoveChild, Message.PinChild, Message.Rebalance, Message.Refresh, Message.Operate,
+        Message.PrepareChildren, Message.ChildrenPrepared, Message.Arrived, Message.Records, Message.GossipRecords,
+        Message.Digest, Message.SyncRequest, Message.SyncEnd, Message.Load, Message.Takeovers, Message.PollSource,
+        Message.SourcePolled, Message.Watching, Message.Progress, Message.Withdrawn, Message.Stalls, Message.PollWorker,
+        Message.WorkerStatus, Message.RegistryBuckets, Message.StartPermitRequest, Message.StartPermits,
+        Message.PermittedMoves, Message.ActiveFailures, Message.LoanRequest, Message.LoanOffer, VotingMessage,
+        CallMessage, EntityMessage, ErasureMessage, LimitMessage {
 
     /**
      * The protocol number. Members whose numbers differ do not share a cluster. Raise it
@@ -101,14 +99,17 @@ public sealed interface Message
      * A request to the member that runs a child to hand the child over.
      *
      * @param epoch the epoch of that member's claim
-     * @param failedOn the member from which the child was relocated or its active role
-     * has moved, or {@code null} for any other move
      */
-    record MoveChild(ChildKey key, long epoch, MemberId target, @Nullable MemberId failedOn) implements Message {
+    record MoveChild(ChildKey key, long epoch, MemberId target) implements Message {
+    }
 
-        public MoveChild(ChildKey key, long epoch, MemberId target) {
-            this(key, epoch, target, null);
-        }
+    /**
+     * Tells the target of a move to keep the child, although it is not the owner.
+     *
+     * @param awayFrom a member from which the child stays away even after a membership
+     * change, or {@code null} if any such change ends the pin
+     */
+    record PinChild(ChildKey key, @Nullable MemberId awayFrom) implements Message {
     }
 
     /**
@@ -299,11 +300,17 @@ public sealed interface Message
      * @param ended children that the sender no longer watches
      * @param changed children that the receiver watches, and whose states may have
      * changed
-     * @param progress the subscriptions to progress, and its values
-     * @param withdrawals hints for running messages
      */
-    record Watching(String node, List<ChildKey> watched, List<ChildKey> ended, List<ChildKey> changed,
-            @Nullable ProgressExchange progress, List<Withdrawal> withdrawals) implements Message {
+    record Watching(String node, List<ChildKey> watched, List<ChildKey> ended,
+            List<ChildKey> changed) implements Message {
+    }
+
+    /** Exchanges the subscriptions to progress, and its values, between two nodes. */
+    record Progress(String node, ProgressExchange exchange) implements Message {
+    }
+
+    /** Hints that running messages may have been canceled or replaced. */
+    record Withdrawn(List<Withdrawal> hints) implements Message {
     }
 
     /**

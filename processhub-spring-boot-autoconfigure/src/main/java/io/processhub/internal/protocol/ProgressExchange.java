@@ -8,7 +8,7 @@ import io.processhub.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of {@link Message.Watching} that concerns the progress of running work.
+ * The content of a {@link Message.Progress}, which concerns running work.
  *
  * @param watched children whose progress the sender watches; each requests a snapshot
  * @param ended children whose progress the sender no longer watches

@@ -51,10 +51,12 @@ record RangeDistribution(DistributionStrategy strategy, ConsistentHashing ring) 
                 others.add(spec);
             }
             else {
-                ranges.put(spec.key(), ChildSpec.of(EntityRanges.claimedAs(spec.key()).value(), spec.type(), Json.NULL));
+                ranges.put(spec.key(),
+                        ChildSpec.of(EntityRanges.claimedAs(spec.key()).value(), spec.type(), Json.NULL));
             }
         }
-        Map<ChildKey, List<Member>> owners = new LinkedHashMap<>(others.isEmpty() ? Map.of() : configured.apply(others));
+        Map<ChildKey, List<Member>> owners = new LinkedHashMap<>(
+                others.isEmpty() ? Map.of() : configured.apply(others));
         Map<ChildKey, List<Member>> selected = this.ring.owners(ranges.values(), members, copies);
         ranges.forEach((key, range) -> owners.put(key, selected.getOrDefault(range.key(), List.of())));
         return owners;

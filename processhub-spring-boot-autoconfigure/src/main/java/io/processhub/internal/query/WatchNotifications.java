@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * Tells members when a state that they watch has been written. Each member announces its
  * subscriptions to all others, so that they follow a child wherever it runs. It repeats
  * that, and reads all watched states, every few seconds and when the members change. The
- * same messages carry the progress of running work; see {@link ProgressLink}.
+ * progress of running work follows the same rhythm; see {@link ProgressLink}.
  * Thread-safe.
  */
 public final class WatchNotifications {
@@ -151,18 +151,25 @@ public final class WatchNotifications {
         });
     }
 
-    public void receive(Message.Watching message) {
+    private void expectExpiries() {
         if (!this.subscribed) {
             this.subscribed = true;
             this.job.wake();
         }
-        message.changed().forEach(this.watches::changed);
+    }
+
+    public void receive(Message.Progress message) {
+        expectExpiries();
         ProgressLink link = this.links.get(message.node());
-        ProgressExchange progress = message.progress();
-        if (link != null && progress != null) {
-            link.receive(progress, Time.nanos() + 3 * RENEWAL);
+        if (link != null) {
+            link.receive(message.exchange(), Time.nanos() + 3 * RENEWAL);
             this.senders.request(message.node());
         }
+    }
+
+    public void receive(Message.Watching message) {
+        expectExpiries();
+        message.changed().forEach(this.watches::changed);
         Peer peer = this.peers.get(message.node());
         if (peer != null) {
             message.ended().forEach(peer.watched()::remove);
@@ -204,8 +211,11 @@ public final class WatchNotifications {
             }
             ProgressLink link = this.links.get(node);
             ProgressExchange progress = (link != null) ? link.next() : null;
-            if (progress != null || !watched.isEmpty() || !ended.isEmpty() || !changed.isEmpty()) {
-                this.cluster.send(node, new Message.Watching(this.self, watched, ended, changed, progress, List.of()));
+            if (!watched.isEmpty() || !ended.isEmpty() || !changed.isEmpty()) {
+                this.cluster.send(node, new Message.Watching(this.self, watched, ended, changed));
+            }
+            if (progress != null) {
+                this.cluster.send(node, new Message.Progress(this.self, progress));
             }
             return !watched.isEmpty() || !changed.isEmpty()
                     || progress != null && progress.snapshots().stream().anyMatch((one) -> !one.reports().isEmpty());

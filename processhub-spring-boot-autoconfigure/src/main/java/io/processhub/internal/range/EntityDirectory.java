@@ -12,9 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
@@ -34,6 +32,7 @@ import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.MemberRequests;
 import io.processhub.internal.runtime.SortedRecords;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
@@ -59,6 +58,8 @@ public final class EntityDirectory {
 
     private static final Executor THREADS = Threads.virtual("processhub-entities")::start;
 
+    private static final EntityMessage.EntityRecords NOTHING = new EntityMessage.EntityRecords(0, List.of(), null);
+
     private final RangeRules rules;
 
     private final SortedRecords records;
@@ -73,9 +74,9 @@ public final class EntityDirectory {
 
     private final Cluster cluster;
 
-    private final AtomicLong numbers = new AtomicLong(ThreadLocalRandom.current().nextLong());
+    private final MemberRequests<EntityMessage.EntityRecords> lookups = new MemberRequests<>();
 
-    private final Map<Long, CompletableFuture<EntityMessage.EntityRecords>> pending = new ConcurrentHashMap<>();
+    private final MemberRequests<List<ChildHistory>> histories = new MemberRequests<>();
 
     public EntityDirectory(RangeRules rules, SortedRecords records, LocalRanges ranges, ChildThreads threads,
             EntityEvents events, Cluster cluster) {
@@ -99,7 +100,7 @@ public final class EntityDirectory {
     public CompletableFuture<List<ChildRecord>> manage(MemberId member, EntityMessage.Action action,
             List<ChildKey> keys, Duration timeout) {
         return request(member, () -> manage(action, keys),
-                (node, number) -> new EntityMessage.ManageEntities(node, number, action, keys, 0), timeout);
+                (node, number) -> new EntityMessage.ManageEntities(node, number, action, keys), timeout);
     }
 
     /**
@@ -154,7 +155,7 @@ public final class EntityDirectory {
         if (member.equals(this.rules.self())) {
             return local.get().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
-        return exchange(member, remote, timeout).thenApply(EntityMessage.EntityRecords::records);
+        return exchange(this.lookups, member, remote, timeout, NOTHING).thenApply(EntityMessage.EntityRecords::records);
     }
 
     /**
@@ -165,10 +166,10 @@ public final class EntityDirectory {
         if (holder.equals(this.rules.self())) {
             return Optional.ofNullable(this.events.arrivalOf(entity));
         }
-        return exchange(holder,
+        return exchange(this.lookups, holder,
                 (node, number) -> new EntityMessage.ManageEntities(node, number, EntityMessage.Action.FIND,
-                        List.of(entity), 0),
-                LOOKUP_TIMEOUT)
+                        List.of(entity)),
+                LOOKUP_TIMEOUT, NOTHING)
             .thenApply((response) -> Optional.ofNullable(response.arrival()))
             .exceptionally((_) -> Optional.empty())
             .join();
@@ -185,30 +186,22 @@ public final class EntityDirectory {
             .allOf(members.stream()
                 .map(Member::id)
                 .filter((member) -> !member.equals(this.rules.self()))
-                .map((member) -> exchange(member,
-                        (node, number) -> new EntityMessage.ManageEntities(node, number, EntityMessage.Action.FIND,
-                                keys, maxFailures),
-                        HISTORY_TIMEOUT)
-                    .thenAccept((response) -> found.put(member, response.histories())))
+                .map((member) -> exchange(this.histories, member,
+                        (node, number) -> new EntityMessage.ListHistories(node, number, keys, maxFailures),
+                        HISTORY_TIMEOUT, List.of())
+                    .thenAccept((response) -> found.put(member, response)))
                 .toArray(CompletableFuture[]::new))
             .handle((_, _) -> true)
             .join();
         return found;
     }
 
-    private CompletableFuture<EntityMessage.EntityRecords> exchange(MemberId member,
-            BiFunction<String, Long, Message> remote, Duration timeout) {
+    private <R> CompletableFuture<R> exchange(MemberRequests<R> requests, MemberId member,
+            BiFunction<String, Long, Message> remote, Duration timeout, R ifGone) {
         String target = node(member);
         String replyTo = node(this.rules.self());
-        if (target == null || replyTo == null) {
-            return CompletableFuture.completedFuture(new EntityMessage.EntityRecords(0, List.of()));
-        }
-        long number = this.numbers.incrementAndGet();
-        CompletableFuture<EntityMessage.EntityRecords> response = new CompletableFuture<>();
-        this.pending.put(number, response);
-        this.cluster.send(target, remote.apply(replyTo, number));
-        return response.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
-            .whenComplete((_, _) -> this.pending.remove(number));
+        return (target == null || replyTo == null) ? CompletableFuture.completedFuture(ifGone)
+                : requests.send(timeout, (number) -> this.cluster.send(target, remote.apply(replyTo, number)));
     }
 
     private @Nullable String node(MemberId id) {
@@ -227,17 +220,16 @@ public final class EntityDirectory {
             case EntityMessage.EntityStatus status -> this.counts.receive(status);
             case EntityMessage.EntityChanges changes -> this.events.receive(changes);
             case EntityMessage.ListEntities request -> THREADS.execute(() -> this.cluster.send(request.replyTo(),
-                    new EntityMessage.EntityRecords(request.request(), list(request.filter()))));
-            case EntityMessage.ManageEntities request when request.maxFailures() > 0 -> THREADS
-                .execute(() -> this.cluster.send(request.replyTo(), new EntityMessage.EntityRecords(request.request(),
-                        List.of(), null, this.threads.histories(request.keys(), request.maxFailures()))));
+                    new EntityMessage.EntityRecords(request.request(), list(request.filter()), null)));
             case EntityMessage.ManageEntities request ->
-                manage(request.action(), request.keys()).thenAccept((records) -> this.cluster.send(request.replyTo(),
-                        new EntityMessage.EntityRecords(request.request(), records,
-                                (request.keys().size() == 1) ? this.events.arrivalOf(request.keys().getFirst()) : null,
-                                List.of())));
-            case EntityMessage.EntityRecords response -> Optional.ofNullable(this.pending.get(response.request()))
-                .ifPresent((waiting) -> waiting.complete(response));
+                manage(request.action(), request.keys()).thenAccept((records) -> this.cluster
+                    .send(request.replyTo(), new EntityMessage.EntityRecords(request.request(), records,
+                            (request.keys().size() == 1) ? this.events.arrivalOf(request.keys().getFirst()) : null)));
+            case EntityMessage.EntityRecords response -> this.lookups.receive(response.request(), response);
+            case EntityMessage.ListHistories request -> THREADS
+                .execute(() -> this.cluster.send(request.replyTo(), new EntityMessage.Histories(request.request(),
+                        this.threads.histories(request.keys(), request.maxFailures()))));
+            case EntityMessage.Histories response -> this.histories.receive(response.request(), response.histories());
         }
     }
 

@@ -191,8 +191,7 @@ final class RangeInstance {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         post(true, () -> {
             try {
-                if (isEntitled() && this.environment.rules().mayRunInRange(entity)
-                        && !this.environment.threads().isAlive(entity)
+                if (isEntitled() && !this.environment.threads().isAlive(entity)
                         && this.host.checkpoints().memory().hasRoom(this.environment.threads().keysInRanges().size())) {
                     this.deletions.activated(entity, called || this.remembered == null);
                     this.range.activate(entity);

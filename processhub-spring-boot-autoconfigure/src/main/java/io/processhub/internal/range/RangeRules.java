@@ -27,19 +27,16 @@ public record RangeRules(MemberId self, RegistryView view, Supplier<List<Member>
         return this.view.claimOf(range, this.self) != null;
     }
 
-    public boolean mayRunInRange(ChildKey entity) {
-        return true;
-    }
-
     /**
      * Return whether a record is that of a range whose type no member has. Every member
      * stops it, because none is responsible for it.
      */
     public boolean mustStop(ChildRecord row) {
-        return EntityRanges.isRange(row.key()) && !row.isRemoved() && this.members.get()
-            .stream()
-            .noneMatch((member) -> member.knows(row.spec().type()) || row.claimOf(member.id()) != null
-                    || member.id().equals(this.self) && member.isLeaving());
+        return EntityRanges.isRange(row.key()) && !row.isRemoved()
+                && this.members.get()
+                    .stream()
+                    .noneMatch((member) -> member.knows(row.spec().type()) || row.claimOf(member.id()) != null
+                            || member.id().equals(this.self) && member.isLeaving());
     }
 
 }

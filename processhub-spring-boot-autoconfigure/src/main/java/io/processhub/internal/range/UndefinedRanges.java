@@ -8,7 +8,9 @@ import java.util.function.Function;
 
 import io.processhub.ChildKey;
 
-/** Stops the ranges whose type no member has, so that a removed type leaves no records. */
+/**
+ * Stops the ranges whose type no member has, so that a removed type leaves no records.
+ */
 public final class UndefinedRanges {
 
     private final RangeRules rules;

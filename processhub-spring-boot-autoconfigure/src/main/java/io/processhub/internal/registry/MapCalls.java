@@ -69,10 +69,8 @@ public final class MapCalls {
      * it was started
      * @param stoppedAt when the child was stopped before that start, or 0 if no stop is
      * known
-     * @param requested whether the claim results from a start request, even for an entity
-     * that has run before
      */
-    public record Taken(long startId, long epoch, boolean created, long stoppedAt, boolean requested) {
+    public record Taken(long startId, long epoch, boolean created, long stoppedAt) {
     }
 
     public boolean isBusy(ChildKey key) {
@@ -126,7 +124,7 @@ public final class MapCalls {
         ChildRecord known = this.view.get(create.key());
         if (known != null && known.isSettled() && !ChildTraits.of(known.key()).stateOutlivesRecord()) {
             this.taken.put(known.key(),
-                    new Taken(create.startId(), create.apply(known).epoch(), true, known.removedAt(), true));
+                    new Taken(create.startId(), create.apply(known).epoch(), true, known.removedAt()));
         }
     }
 
@@ -174,11 +172,11 @@ public final class MapCalls {
         Claim own = (row == null) ? null : row.claimOf(this.member.self());
         if (row != null && own != null
                 && (command instanceof RegistryCommand.Create || command instanceof RegistryCommand.Take)) {
-            boolean requested = command instanceof RegistryCommand.Create create && create.startId() == row.startId();
-            boolean created = requested && !ChildTraits.of(row.key()).stateOutlivesRecord();
+            boolean created = command instanceof RegistryCommand.Create create && create.startId() == row.startId()
+                    && !ChildTraits.of(row.key()).stateOutlivesRecord();
             Taken expected = this.taken.get(command.key());
             this.taken.put(command.key(), new Taken(row.startId(), own.epoch(), created,
-                    (created && expected != null) ? expected.stoppedAt() : 0, requested));
+                    (created && expected != null) ? expected.stoppedAt() : 0));
         }
         if (row != null) {
             if (this.updates.apply(row)) {

@@ -18,8 +18,7 @@ import io.processhub.internal.quorum.QuorumProtocol;
  * map, and synchronize the view with other members.
  */
 public record Registry(RegistryView view, RegistryUpdates updates, MapCalls calls, FreshReads freshReads,
-        TombstoneRetention retention, FirstSync firstSync, Synchronizer synchronizer, RegistryBroadcaster broadcaster,
-        UpdateRequests updateRequests) {
+        TombstoneRetention retention, FirstSync firstSync, Synchronizer synchronizer, RegistryBroadcaster broadcaster) {
 
     /**
      * Create the registry components of a newly started member.
@@ -40,8 +39,7 @@ public record Registry(RegistryView view, RegistryUpdates updates, MapCalls call
         this(view, updates, calls, new FreshReads(member, updates), retention,
                 new FirstSync(member, view, strategy, retryDelay),
                 new Synchronizer(member, updates, calls, retention, strategy, quorum, retryDelay),
-                new RegistryBroadcaster(member, view, strategy),
-                new UpdateRequests(member, view, calls, quorum.status()));
+                new RegistryBroadcaster(member, view, strategy));
     }
 
     /**

@@ -81,18 +81,19 @@ public final class ChildSources implements HubListener {
         if (this.firstStart != null) {
             return;
         }
-        this.firstStart = new ConfiguredChildrenStarter(hub, starter, this.configured, store);
-        this.firstStart.begin();
+        ConfiguredChildrenStarter first = new ConfiguredChildrenStarter(hub, starter, this.configured, store);
+        this.firstStart = first;
         PollerElection mandates = new PollerElection(hub, this.members);
         List<SourceLoop> begun = new ArrayList<>();
         if (!this.configured.isEmpty() || this.settings.stopUnlisted()) {
-            begun.add(new SourceLoop(CONFIGURATION, this.configured::stream,
+            begun.add(new SourceLoop(CONFIGURATION, this.configured::stream, first::attempt,
                     mandates.ofConfiguration(this.settings.stopUnlisted()), hub, operations, this.types,
                     this.settings.withoutRemovalLimit(), this.events, coordinator));
         }
         this.sources.get()
-            .forEach((name, source) -> begun.add(new SourceLoop(name, watched(source), mandates.ofApplication(name),
-                    hub, operations, this.types, this.settings, this.events, coordinator)));
+            .forEach((name, source) -> begun
+                .add(new SourceLoop(name, watched(source), () -> true, mandates.ofApplication(name), hub, operations,
+                        this.types, this.settings, this.events, coordinator)));
         this.loops = List.copyOf(begun);
     }
 
@@ -159,7 +160,7 @@ public final class ChildSources implements HubListener {
 
     public void end() {
         if (this.firstStart != null) {
-            this.firstStart.end();
+            this.firstStart.done().complete(null);
             this.firstStart = null;
         }
         this.loops.forEach(SourceLoop::end);

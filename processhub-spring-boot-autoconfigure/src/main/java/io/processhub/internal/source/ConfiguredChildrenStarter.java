@@ -1,6 +1,5 @@
 package io.processhub.internal.source;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,24 +20,19 @@ import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
 import io.processhub.StartResult;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.Threads;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Starts the children listed in {@code processhub.children}, once on every member. Waits
- * for a quorum on its own thread and retries until the outcome for each child is known.
- * Unlike a {@link SourceLoop}, it does not later restart children that are stopped.
+ * Starts the children listed in {@code processhub.children}, once on every member. Their
+ * {@link SourceLoop} makes attempts until the outcome for each child is known. Unlike a
+ * poll, it does not later restart children that are stopped.
  */
 public final class ConfiguredChildrenStarter {
 
     private static final Logger log = EscapingLogger.of(ConfiguredChildrenStarter.class);
-
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-
-    private static final Duration QUORUM_POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Hub hub;
 
@@ -49,8 +43,6 @@ public final class ConfiguredChildrenStarter {
     private final Map<ChildKey, ChildSpec> open = new LinkedHashMap<>();
 
     private final List<ChildError> errors = new ArrayList<>();
-
-    private final Thread thread;
 
     private final CompletableFuture<Void> done = new CompletableFuture<>();
 
@@ -84,15 +76,11 @@ public final class ConfiguredChildrenStarter {
         this.store = store;
         this.starter = starter;
         children.forEach((spec) -> this.open.put(spec.key(), spec));
-        this.thread = Threads.virtual("processhub-children").newThread(this::run);
-    }
-
-    public void begin() {
-        if (!this.open.isEmpty()) {
-            this.thread.start();
-        }
-        else {
+        if (children.isEmpty()) {
             this.done.complete(null);
+        }
+        else if (!hub.quorum().held()) {
+            log.info("Waiting for a quorum to start {} children from processhub.children", children.size());
         }
     }
 
@@ -100,49 +88,33 @@ public final class ConfiguredChildrenStarter {
         return this.done;
     }
 
-    /** Stop retrying. */
-    public void end() {
-        this.thread.interrupt();
-    }
-
-    private void run() {
+    /**
+     * Make an attempt, and return whether no further one is needed. It does not wait for
+     * a quorum, because it would then start the children that are stopped meanwhile.
+     */
+    public boolean attempt() {
+        if (this.done.isDone() || this.hub.isAlive() && !this.hub.quorum().held()) {
+            return this.done.isDone();
+        }
         try {
-            if (!this.hub.quorum().held()) {
-                log.info("Waiting for a quorum to start {} children from processhub.children", this.open.size());
+            // Query the store on every attempt: a child may have been stopped since.
+            if ((this.store == null || skipStopped(this.store)) && !this.open.isEmpty()) {
+                request();
             }
-            while (!this.open.isEmpty()) {
-                awaitQuorum();
-                // Query the store on every attempt: a child may have been stopped since.
-                if ((this.store == null || skipStopped(this.store)) && !this.open.isEmpty()) {
-                    attempt();
-                }
-                if (!this.open.isEmpty()) {
-                    Thread.sleep(RETRY_DELAY);
-                }
+            if (!this.open.isEmpty()) {
+                return false;
             }
             report();
         }
-        catch (InterruptedException | HubNotRunningException ex) {
+        catch (HubNotRunningException ex) {
             log.info("The hub is stopping; {} children from processhub.children were not started", this.open.size());
         }
         catch (RuntimeException | Error ex) {
             log.error("Failed to start the children from processhub.children. "
                     + "Start them with ProcessHubTemplate, or restart the application.", ex);
         }
-        finally {
-            this.done.complete(null);
-        }
-    }
-
-    /**
-     * Wait for a quorum before sending the start request. If the request itself waited,
-     * it would miss children that are stopped in the meantime, and would start them
-     * again.
-     */
-    private void awaitQuorum() throws InterruptedException {
-        while (this.hub.isAlive() && !this.hub.quorum().held()) {
-            Thread.sleep(QUORUM_POLL_INTERVAL);
-        }
+        this.done.complete(null);
+        return true;
     }
 
     /** Skip the children that were stopped. Returns {@code false} if the store fails. */
@@ -160,7 +132,7 @@ public final class ConfiguredChildrenStarter {
         }
     }
 
-    private void attempt() {
+    private void request() {
         try {
             List<ChildSpec> again = (this.store != null) ? List.of() : stoppedOnRequest();
             // Skip the other children if the registry lists them as ended, which may have

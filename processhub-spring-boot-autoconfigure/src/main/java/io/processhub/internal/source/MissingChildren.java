@@ -10,8 +10,8 @@ import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
-import io.processhub.internal.SourceStatus;
 import io.processhub.internal.protocol.ReservedMetadata;
+import io.processhub.internal.protocol.SourceStatus;
 
 /**
  * Counts for how many consecutive polls each child has been missing from a source, and

@@ -19,6 +19,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -33,13 +34,13 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubOperations;
 import io.processhub.StartOptions;
-import io.processhub.internal.SourceStatus;
 import io.processhub.internal.chain.Execution;
 import io.processhub.internal.chain.Kind;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Ending;
+import io.processhub.internal.protocol.SourceStatus;
 import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
@@ -79,6 +80,8 @@ final class SourceLoop {
 
     private static final int MAX_TIMEOUT_FACTOR = 16;
 
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
     /** How often an unproven member checks whether it has to try the source. */
     private static final Duration TRIAL_CHECK = Duration.ofSeconds(1);
 
@@ -88,6 +91,9 @@ final class SourceLoop {
     private final String name;
 
     private final ChildSource source;
+
+    /** Runs before each poll on every member, and returns false to be repeated soon. */
+    private final BooleanSupplier preparation;
 
     private final PollPermission permission;
 
@@ -128,11 +134,12 @@ final class SourceLoop {
     /** Extends the timeout after abandoned polls, in case the source is merely slow. */
     private int timeoutFactor = 1;
 
-    SourceLoop(String name, ChildSource source, PollPermission permission, Hub hub, ProcessHubOperations operations,
-            ChildTypes types, SourceSettings settings, Consumer<ProcessHubEvent> events,
-            ChildSources.Coordinator coordinator) {
+    SourceLoop(String name, ChildSource source, BooleanSupplier preparation, PollPermission permission, Hub hub,
+            ProcessHubOperations operations, ChildTypes types, SourceSettings settings,
+            Consumer<ProcessHubEvent> events, ChildSources.Coordinator coordinator) {
         this.name = name;
         this.source = source;
+        this.preparation = preparation;
         this.permission = permission;
         this.hub = hub;
         this.operations = operations;
@@ -180,8 +187,10 @@ final class SourceLoop {
 
     private void run() {
         try {
+            boolean prepared = true;
             while (true) {
-                awaitNextPoll();
+                awaitNextPoll(prepared ? Long.MAX_VALUE : RETRY_DELAY.toNanos());
+                prepared = this.preparation.getAsBoolean();
                 Map<Long, ChildSources.PollListener> waiting = Map.copyOf(this.requests);
                 if (isDue()) {
                     respond(waiting, pollSafely());
@@ -200,8 +209,8 @@ final class SourceLoop {
         }
     }
 
-    private void awaitNextPoll() throws InterruptedException {
-        long due = Time.nanos() + this.missing.nanosUntilNextPoll(Time.nanos());
+    private void awaitNextPoll(long maxNanos) throws InterruptedException {
+        long due = Time.nanos() + Math.min(maxNanos, this.missing.nanosUntilNextPoll(Time.nanos()));
         while (!Time.hasPassed(due)) {
             if (this.coordinator.doubtedSources().contains(this.name) && Time.hasPassed(this.nextTrial)) {
                 tryWithoutApplying();

@@ -11,10 +11,10 @@ import java.util.function.Supplier;
 import io.processhub.ChildError;
 import io.processhub.Claim;
 import io.processhub.ProcessHubEvent;
-import io.processhub.internal.SourceStatus;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.SourceStatus;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

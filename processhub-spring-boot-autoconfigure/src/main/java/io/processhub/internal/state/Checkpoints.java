@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 import io.processhub.ChildKey;
 import io.processhub.StateLostEvent;
@@ -204,13 +205,16 @@ public final class Checkpoints {
     }
 
     /**
-     * Log that a newer epoch owns a child's state. A merge fences many children at once.
+     * Stop an instance whose state a newer epoch owns. A merge fences many at once.
+     * @param restart restarts the child under a greater epoch than the given one
      */
-    public void fenced(StateClaim claim, long by) {
+    void fence(StateOwner owner, StateClaim claim, long by, LongConsumer restart) {
+        owner.fence();
         this.throttle.warn("fenced",
                 "Child {} was fenced: the store no longer has its state as this instance knows it (stored epoch {}, local epoch {}). Stopping the local instance."
                         + " Under processhub.partition-tolerance.strategy=divergence, this also happens if the other side of a network partition has started the child.",
                 claim.key(), by, claim.epoch());
+        restart.accept(by);
     }
 
     /** Log that a child cannot load its state, which affects many children at once. */

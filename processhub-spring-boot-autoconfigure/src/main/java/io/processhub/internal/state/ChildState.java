@@ -378,9 +378,7 @@ public final class ChildState {
 
     private void onSuperseded(long by) {
         this.superseded = true;
-        this.owner.fence();
-        this.checkpoints.fenced(this.claim, by);
-        this.restart.accept(by);
+        this.checkpoints.fence(this.owner, this.claim, by, this.restart);
     }
 
     /** Return whether this instance has a state that it has loaded or written. */

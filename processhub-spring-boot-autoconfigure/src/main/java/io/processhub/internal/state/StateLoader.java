@@ -136,9 +136,7 @@ public final class StateLoader {
         HubStores.Opened opened = awaitOpened();
         StateCopy entry = opened.entry();
         if (entry.epoch() != this.claim.epoch() || entry.startId() != this.claim.startId()) {
-            this.owner.fence();
-            this.checkpoints.fenced(this.claim, entry.epoch());
-            this.superseded.accept(entry.epoch());
+            this.checkpoints.fence(this.owner, this.claim, entry.epoch(), this.superseded);
             throw new ChildStateException(this.claim.key(),
                     "the state is owned by another claim with epoch " + entry.epoch(), null);
         }

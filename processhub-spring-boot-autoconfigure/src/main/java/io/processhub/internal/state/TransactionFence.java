@@ -70,9 +70,7 @@ public final class TransactionFence {
         long stored = awaitEpoch();
         requireLease();
         if (stored != this.claim.epoch() || !transaction.lock(this.row.key(), this.row.ownedUnder(stored, 0))) {
-            this.owner.fence();
-            this.checkpoints.fenced(this.claim, stored);
-            this.restart.accept(stored);
+            this.checkpoints.fence(this.owner, this.claim, stored, this.restart);
             throw rejection();
         }
     }

@@ -147,7 +147,8 @@ class UpstreamOutageClusterTest {
 
     private WebMember start(String... properties) {
         return WebMember.startWith(Feed.class, this.cluster,
-                TestCluster.merge(List.of("management.endpoint.processhub.access=unrestricted"), properties));
+                TestCluster.merge(List.of("management.endpoint.processhub.access=unrestricted",
+                        "management.endpoint.processhub.show-values=always"), properties));
     }
 
     private static void awaitBoth(WebMember... members) {

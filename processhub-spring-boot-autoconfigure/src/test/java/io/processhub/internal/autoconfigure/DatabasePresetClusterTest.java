@@ -129,7 +129,8 @@ class DatabasePresetClusterTest {
                     Thread::startVirtualThread);
             await().until(() -> first.clusterProblems().get().containsKey("otherCluster"));
             assertThat(output).contains("Another cluster uses the tables", "processhub.preset=database");
-            assertThat(old.jdbc().queryForList("select 1 from PROCESSHUB_MEMBER")).isEmpty();
+            assertThat(old.jdbc().queryForList("select 1 from PROCESSHUB_MEMBER where cluster_name not like '@%'"))
+                .isEmpty();
             assertThatThrownBy(second::join).hasStackTraceContaining("cannot join the running members");
             await().until(() -> first.clusterProblems().get().isEmpty());
         }

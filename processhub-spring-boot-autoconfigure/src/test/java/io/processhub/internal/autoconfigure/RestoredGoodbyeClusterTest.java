@@ -41,7 +41,8 @@ class RestoredGoodbyeClusterTest {
 
     private static Duration unrestoredFor(String url) {
         MemberTable table = new JdbcMemberTable(
-                new SqlExecutor(new DriverManagerDataSource(url), Duration.ofSeconds(30)), "PROCESSHUB_MEMBER", "any");
+                new SqlExecutor(new DriverManagerDataSource(url), Duration.ofSeconds(30)), "PROCESSHUB_MEMBER", "any",
+                false);
         return table.unrestoredFor();
     }
 
@@ -101,7 +102,7 @@ class RestoredGoodbyeClusterTest {
                 CompletableFuture<ProcessHubTemplate> start = CompletableFuture
                     .supplyAsync(() -> starting.startHub(Application.class), Thread::startVirtualThread);
                 await().until(() -> !restored.jdbc()
-                    .queryForList("select 1 from PROCESSHUB_MEMBER where not call_only")
+                    .queryForList("select 1 from PROCESSHUB_MEMBER where not call_only and cluster_name not like '@%'")
                     .isEmpty());
                 endpoint.switchTo(restored.url());
 

@@ -62,7 +62,7 @@ class FailedChildRelocatorTest {
         CoordinatorHarness one = CoordinatorHarness.withB();
         one.receiveRecord(given(OURS, A));
         one.fails(OURS, 10, 1);
-        assertThat(one.sent(B, Message.MoveChild.class)).containsExactly(new Message.MoveChild(OURS.key(), 10, B.id()));
+        assertThat(one.sent(B, Message.PinChild.class)).containsExactly(new Message.PinChild(OURS.key(), null));
         one.completeMapCalls();
         assertThat(one.claimInMap(OURS)).isEqualTo(new Claim(B.id(), 11, Role.ACTIVE, Claim.State.RUNNING, 1, null));
         assertThat(one.localChildren()).isZero();
@@ -87,7 +87,7 @@ class FailedChildRelocatorTest {
     @Test
     void pinnedChildIsRestartedLocally() {
         CoordinatorHarness one = CoordinatorHarness.withB();
-        one.receive(new Message.MoveChild(THEIRS.key(), 9, A.id()));
+        one.receive(new Message.PinChild(THEIRS.key(), null));
         one.receiveRecord(given(THEIRS, A));
         one.take(Effect.StartChild.class);
         for (int incarnation = 1; incarnation <= 2; incarnation++) {
@@ -136,7 +136,7 @@ class FailedChildRelocatorTest {
     void childIsParkedIfItIsPinnedOrThereIsNoOtherMember() {
         CoordinatorHarness guest = CoordinatorHarness.withB();
         ChildSpec theirs = THEIRS.restart(RELOCATE);
-        guest.receive(new Message.MoveChild(theirs.key(), 9, A.id()));
+        guest.receive(new Message.PinChild(theirs.key(), null));
         guest.receiveRecord(given(theirs, A));
         failTooOften(guest, theirs);
         assertThat(guest.claimInMap(theirs).state()).isEqualTo(Claim.State.FAILED);
@@ -176,7 +176,7 @@ class FailedChildRelocatorTest {
         one.completeMapCalls();
         long standby = Objects.requireNonNull(one.inMap(spec).claimOf(A.id())).epoch();
         one.receive(new CoordinatorInput.ChildUp(spec.key(), standby, 1));
-        one.receive(new CoordinatorInput.Received(new Message.MoveChild(spec.key(), standby, A.id(), B.id())));
+        one.receive(new CoordinatorInput.Received(new Message.PinChild(spec.key(), B.id())));
         one.receiveRecord(new ChildRecord(spec, standby + 2, 2,
                 List.of(new Claim(A.id(), standby + 1, Role.ACTIVE, Claim.State.RUNNING, 1, null),
                         new Claim(B.id(), standby + 2, Role.PASSIVE, Claim.State.RUNNING, 1, null)),

@@ -143,7 +143,7 @@ class LateMapResponsesTest {
         later(Duration.ofSeconds(2));
         assertThat(this.effects).filteredOn(Effect.StartChild.class::isInstance)
             .containsExactly(new Effect.StartChild(created.spec(), created.claims().getFirst(), 2, false,
-                    tombstone.removedAt(), true));
+                    tombstone.removedAt()));
     }
 
     @ParameterizedTest
@@ -158,7 +158,7 @@ class LateMapResponsesTest {
         later(Duration.ofSeconds(2));
         assertThat(this.effects).filteredOn(Effect.StartChild.class::isInstance)
             .containsExactly(new Effect.StartChild(created.spec(), created.claims().getFirst(), 2, false,
-                    tombstone.removedAt(), true));
+                    tombstone.removedAt()));
     }
 
     @Test

@@ -135,7 +135,7 @@ class TransientFaultsTest {
         one.receiveRecord(new ChildRecord(OURS, 50, 9, held(OURS, A, 50, 8).claims(), 8, 0));
         one.takeAll();
         one.fails(OURS, 50, 1);
-        assertThat(one.sent(B, Message.MoveChild.class)).isNotEmpty();
+        assertThat(one.sent(B, Message.PinChild.class)).isNotEmpty();
     }
 
     @Test

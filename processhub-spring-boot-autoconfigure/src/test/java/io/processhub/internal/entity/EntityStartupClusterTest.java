@@ -76,7 +76,7 @@ class EntityStartupClusterTest {
         ProcessHubTemplate hub = this.applications
             .start(WithTransactionalRecord.class, "spring.aop.proxy-target-class=false")
             .getBean(ProcessHubTemplate.class);
-        assertThat(output).contains("Child type 'reader' uses @Transactional", "processhub.durability.store");
+        assertThat(output).contains("Child type 'reader' uses @Transactional", "spring.datasource.url");
         assertThat(hub.entity(Ticks.class, "a").getAsLong()).isEqualTo(7);
     }
 

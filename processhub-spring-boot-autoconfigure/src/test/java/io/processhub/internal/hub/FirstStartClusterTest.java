@@ -60,10 +60,9 @@ class FirstStartClusterTest {
 
     }
 
-    private void begin(TestMember member, String... ids) {
-        new ConfiguredChildrenStarter(member.hub, member.hub.run().requests()::startListed, specs(ids),
-                new StoppedChildrenStore())
-            .begin();
+    private ConfiguredChildrenStarter starter(TestMember member, String... ids) {
+        return new ConfiguredChildrenStarter(member.hub, member.hub.run().requests()::startListed, specs(ids),
+                new StoppedChildrenStore());
     }
 
     private static List<ChildSpec> specs(String... ids) {
@@ -75,7 +74,7 @@ class FirstStartClusterTest {
         TestMember member = this.hubs.join();
         member.startAll(specs("a", "b"));
         member.template.stop("b").join().orThrow();
-        begin(member, "a", "b", "c");
+        await().until(starter(member, "a", "b", "c")::attempt);
         await().untilAsserted(() -> assertThat(output).contains("1 started, 1 already existed, 1 remain stopped"));
         assertThat(this.hubs.awaitRunning(2)).containsOnlyKeys(ChildKey.of("a"), ChildKey.of("c"));
     }
@@ -85,7 +84,8 @@ class FirstStartClusterTest {
         TestMember member = this.hubs.join();
         member.template.startAll(specs("a")).join().orThrow();
         member.template.stop("a").join().orThrow();
-        new ConfiguredChildrenStarter(member.hub, member.hub.run().requests()::startListed, specs("a"), null).begin();
+        await().until(new ConfiguredChildrenStarter(member.hub, member.hub.run().requests()::startListed, specs("a"),
+                null)::attempt);
         await().untilAsserted(() -> assertThat(output).contains("1 started, 0 already existed"));
         assertThat(this.hubs.awaitRunning(1)).containsOnlyKeys(ChildKey.of("a"));
     }
@@ -94,10 +94,12 @@ class FirstStartClusterTest {
     void childStoppedWhileMemberAwaitsQuorumStaysStopped(CapturedOutput output) throws Exception {
         try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false)).withShortLease()) {
             TestMember first = hubs.join();
-            begin(first, "a", "b", "c");
+            ConfiguredChildrenStarter starter = starter(first, "a", "b", "c");
+            assertThat(starter.attempt()).isFalse();
             await().untilAsserted(() -> assertThat(output).contains("Waiting for a quorum to start 3 children"));
             this.stopped.add(ChildKey.of("b"));
             hubs.join();
+            await().until(starter::attempt);
             await().untilAsserted(() -> assertThat(output).contains("2 started, 0 already existed, 1 remain stopped"));
             assertThat(hubs.awaitRunning(2)).containsOnlyKeys(ChildKey.of("a"), ChildKey.of("c"));
         }
@@ -106,7 +108,7 @@ class FirstStartClusterTest {
     @Test
     void nothingIsStartedIfAllWereStopped(CapturedOutput output) throws Exception {
         this.stopped.add(ChildKey.of("a"));
-        begin(this.hubs.join(), "a");
+        await().until(starter(this.hubs.join(), "a")::attempt);
         await().untilAsserted(() -> assertThat(output).contains("0 started, 0 already existed, 1 remain stopped"));
         assertThat(this.hubs.running()).isEmpty();
     }

@@ -153,6 +153,7 @@ class MessageLimitsClusterTest {
             .untilAsserted(() -> assertThat(meters.get("processhub.messages.limit.due").gauge().value()).isEqualTo(30));
         hub.send(RefundApi.class, "other", (refund) -> refund.submit("other"));
         awaitAccepted(1);
+        await().until(() -> !events.isEmpty());
         assertThat(events).containsExactly("begin");
 
         released.complete(true);

@@ -198,7 +198,8 @@ class ReleasedMessagesClusterTest {
                 await().untilAsserted(() -> assertThat(List.of("plain", "alarm Ü", "message"))
                     .map((id) -> kit.hub().entity(StoredRecords.MeterApi.class, id).add(0))
                     .containsExactly(7L, 107L, 37L));
-                assertThat(kit.hub().entity(StoredRecords.MeterApi.class, "plain", CallOptions.idempotent("first")).add(7))
+                assertThat(
+                        kit.hub().entity(StoredRecords.MeterApi.class, "plain", CallOptions.idempotent("first")).add(7))
                     .isEqualTo(7);
             }
         }

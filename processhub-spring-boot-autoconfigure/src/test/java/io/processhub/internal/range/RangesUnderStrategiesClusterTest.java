@@ -63,6 +63,7 @@ class RangesUnderStrategiesClusterTest {
         try (TestDatabase database = TestDatabase.postgres();
                 ClusterTestKit cluster = TestApplications.kit(Notes.class, Custom.class)
                     .properties("spring.datasource.url=" + database.url(), "processhub.preset=database",
+                            "processhub.durability.initialize-schema=always",
                             "processhub.distribution.strategy=" + strategy)
                     .start(2)) {
             ProcessHubTemplate hub = cluster.members().getFirst().hub();
@@ -76,7 +77,8 @@ class RangesUnderStrategiesClusterTest {
                         && cluster.members().stream().noneMatch((member) -> member.bean(LocalHub.class).isLocked()));
             assertThat(deleted).anyMatch((id) -> victim.runs(subscriber(id)));
 
-            forEach(deleted, (id) -> hub.deleteEntity(Notes.SubscriberApi.class, id, PATIENT).thenApply((_) -> 0).join());
+            forEach(deleted,
+                    (id) -> hub.deleteEntity(Notes.SubscriberApi.class, id, PATIENT).thenApply((_) -> 0).join());
             Map<String, Integer> activations = activationsOf(deleted);
             cluster.kill(victim);
 

@@ -38,8 +38,8 @@ class EntitySimulationTest {
     /** The failure message with which each mutant must be detected. */
     private static final Map<Mutant, String> SYMPTOMS = Map.of(Mutant.EPOCH_OPENED_TWICE, "was lost",
             Mutant.STATE_NOT_RESTORED, "was lost", Mutant.STATE_NOT_EXPORTED, "passivated without its state",
-            Mutant.REPLY_NOT_HELD, "a reply of", Mutant.RECEIPT_NOT_FOUND,
-            "took effect twice", Mutant.NEXT_ALARM_CLEARED, "has not fired", Mutant.ALARM_NOT_INDEXED, "has not fired",
+            Mutant.REPLY_NOT_HELD, "a reply of", Mutant.RECEIPT_NOT_FOUND, "took effect twice",
+            Mutant.NEXT_ALARM_CLEARED, "has not fired", Mutant.ALARM_NOT_INDEXED, "has not fired",
             Mutant.BUILDS_ON_LOST_COMMIT, "state and SQL disagree");
 
     private static final Map<Mutant, String> TRANSACTION_SYMPTOMS = Map.ofEntries(

@@ -104,7 +104,7 @@ class RelocationScenarioTest {
     void childrenStayAwayIfTheirPinsAreLost() {
         start(new Divergence());
         this.simulation.network()
-            .delayRule((_, _, message) -> (message instanceof Message.MoveChild) ? DelayRule.LOST : Duration.ZERO);
+            .delayRule((_, _, message) -> (message instanceof Message.PinChild) ? DelayRule.LOST : Duration.ZERO);
         failOn(this.banned);
         this.simulation.network().delayRule((_, _, _) -> Duration.ZERO);
         assertAllRunElsewhere();

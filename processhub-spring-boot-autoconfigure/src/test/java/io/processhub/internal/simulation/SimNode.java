@@ -20,7 +20,6 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
 import io.processhub.coordination.HubSettings;
-import io.processhub.internal.ProbationStatus;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -29,6 +28,7 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.MergePreference;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
+import io.processhub.internal.protocol.ProbationStatus;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.range.RangeRules;
 import io.processhub.internal.registry.RegistryView;
@@ -111,7 +111,8 @@ final class SimNode {
             .withApplication(simulation.setup().application());
         this.coordinator = new HubCoordinator(settings, this.self, this.view, (kind) -> true, 0);
         this.children = new SimChildren(simulation, this.scheduler, this);
-        this.ranges = new SimRanges(simulation, this, new RangeRules(this.self.id(), this.view, this.coordinator::members));
+        this.ranges = new SimRanges(simulation, this,
+                new RangeRules(this.self.id(), this.view, this.coordinator::members));
         this.handover = new SimHandover(simulation, this.scheduler, this, this.children);
         this.work = new SimWork(simulation, this);
         this.mapCalls = new SimMapCalls(simulation, this.scheduler, this);
@@ -466,7 +467,7 @@ final class SimNode {
     }
 
     private void send(Effect.Send send) {
-        if (send.message() instanceof Message.MoveChild) {
+        if (send.message() instanceof Message.MoveChild || send.message() instanceof Message.PinChild) {
             this.simulation.settling().onManualMove();
         }
         else if (send.message() instanceof VotingMessage.GrantRequest request && !request.holder().equals(id())) {

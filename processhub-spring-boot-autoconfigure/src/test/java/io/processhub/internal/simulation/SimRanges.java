@@ -189,8 +189,7 @@ final class SimRanges {
     /** Try to activate an entity, and return whether its range runs here. */
     boolean activateInRange(ChildKey entity) {
         HostedRange range = running(EntityRanges.of(entity));
-        if (range != null && isEntitled(EntityRanges.of(entity))
-                && this.node.children().find(entity) == null) {
+        if (range != null && isEntitled(EntityRanges.of(entity)) && this.node.children().find(entity) == null) {
             post(() -> range.activate(entity));
         }
         return range != null;

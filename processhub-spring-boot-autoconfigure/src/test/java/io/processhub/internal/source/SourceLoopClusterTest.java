@@ -138,7 +138,7 @@ class SourceLoopClusterTest {
             this.polls.incrementAndGet();
             return Stream.of(spec);
         };
-        return new SourceLoop(ChildSources.CONFIGURATION, source, permission, hub,
+        return new SourceLoop(ChildSources.CONFIGURATION, source, () -> true, permission, hub,
                 context.getBean(ProcessHubTemplate.class), context.getBean(ChildTypes.class),
                 new SourceSettings(Duration.ofDays(1), 1, false, Duration.ofDays(1), Duration.ZERO, Time.WALL),
                 (event) -> {

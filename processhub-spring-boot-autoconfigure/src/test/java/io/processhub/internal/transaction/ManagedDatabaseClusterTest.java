@@ -415,7 +415,7 @@ class ManagedDatabaseClusterTest {
 
             // A member that was killed before a switch has left its row.
             cluster.jdbc()
-                .update("insert into PROCESSHUB_STATE (hub_id, child_key, start_id, epoch, version, content) values ('@writers/default', 'killed', 0, 0, ?, 'former node')",
+                .update("insert into PROCESSHUB_MEMBER (cluster_name, member_id, address, node_id, call_only, certificates, seen_at) values ('@writers/default', 'killed', 'former', 'writer', false, '', ?)",
                         System.currentTimeMillis());
             cluster.startHub(Counters.Worker.class, "test.database=" + second);
         }

@@ -53,12 +53,19 @@ public final class HubScopedProperties {
             this.hubSources.add(HubScopedPropertySource.of(source, this.own));
             this.shared.add(source);
         });
-        List<ConfigurationPropertySource> all = new ArrayList<>(this.hubSources);
-        all.add(new MapConfigurationPropertySource(Map.of("processhub.hub-id", name)));
-        all.addAll(this.shared);
-        this.binder = new Binder(all, new PropertySourcesPlaceholdersResolver(environment));
+        this.binder = binder(name, environment);
         this.properties = this.binder.bindOrCreate(HubScopedPropertySource.FLAT.toString(),
                 Bindable.of(ProcessHubProperties.class), StrictValueBindHandler.ofHub(BindHandler.DEFAULT));
+    }
+
+    /** Return a binder for a hub's own and inherited properties, without any checks. */
+    public static Binder binder(String name, Environment environment) {
+        Iterable<ConfigurationPropertySource> sources = ConfigurationPropertySources.get(environment);
+        List<ConfigurationPropertySource> all = new ArrayList<>();
+        sources.forEach((source) -> all.add(HubScopedPropertySource.of(source, HubNames.HUBS.append(name))));
+        all.add(new MapConfigurationPropertySource(Map.of("processhub.hub-id", name)));
+        sources.forEach(all::add);
+        return new Binder(all, new PropertySourcesPlaceholdersResolver(environment));
     }
 
     public String name() {

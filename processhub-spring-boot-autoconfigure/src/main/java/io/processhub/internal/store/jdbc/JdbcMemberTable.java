@@ -14,30 +14,40 @@ import io.processhub.internal.store.jdbc.session.SqlExecutor;
 /**
  * The rows of one cluster in {@code PROCESSHUB_MEMBER}. Each is rewritten every second,
  * so no write needs to be durable.
+ *
+ * @param advisory whether the rows only reveal a faulty setup. Their statements then
+ * leave the connections to the calls. An in-memory database gets no such rows, because no
+ * other process can use it.
  */
-public record JdbcMemberTable(SqlExecutor executor, String table, String cluster) implements MemberTable {
+public record JdbcMemberTable(SqlExecutor executor, String table, String cluster,
+        boolean advisory) implements MemberTable {
 
     @Override
     public void write(Entry entry) {
-        this.executor.execute((session) -> {
+        execute((session) -> {
             session.skipFlush();
-            return session.update(update(session, entry)) > 0 || session.update(new Sql("insert into " + this.table
-                    + " (seen_at, address, node_id, call_only, certificates, cluster_name, member_id) values ("
-                    + session.dialect().millis() + ", ?, ?, ?, ?, ?, ?)", values(entry))) > 0;
+            return this.advisory && isInMemory(session) || session.update(update(session, entry)) > 0
+                    || session.update(new Sql("insert into " + this.table
+                            + " (seen_at, address, node_id, call_only, certificates, cluster_name, member_id) values ("
+                            + session.dialect().millis() + ", ?, ?, ?, ?, ?, ?)", values(entry))) > 0;
         });
     }
 
     @Override
     public List<Row> read() {
-        return this.executor.execute((session) -> session.query(select(session), JdbcMemberTable::read));
+        return execute((session) -> session.query(select(session), JdbcMemberTable::read));
     }
 
     @Override
     public List<Row> refresh(Entry entry) {
-        return this.executor.execute((session) -> {
+        return execute((session) -> {
             session.skipFlush();
             return session.updateAndQuery(update(session, entry), select(session), JdbcMemberTable::read);
         });
+    }
+
+    private <T> T execute(SqlExecutor.Work<T> work) {
+        return this.advisory ? this.executor.poll(work) : this.executor.execute(work);
     }
 
     private Object[] values(Entry entry) {
@@ -78,7 +88,11 @@ public record JdbcMemberTable(SqlExecutor executor, String table, String cluster
 
     @Override
     public boolean isInMemory() {
-        return this.executor.execute((session) -> Dialects.isInMemory(session.connection().getMetaData().getURL()));
+        return this.executor.execute((session) -> isInMemory(session));
+    }
+
+    private static boolean isInMemory(SqlSession session) throws SQLException {
+        return Dialects.isInMemory(session.connection().getMetaData().getURL());
     }
 
 }

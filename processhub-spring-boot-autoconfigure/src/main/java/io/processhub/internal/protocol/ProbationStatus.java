@@ -1,4 +1,4 @@
-package io.processhub.internal;
+package io.processhub.internal.protocol;
 
 import org.jspecify.annotations.Nullable;
 
