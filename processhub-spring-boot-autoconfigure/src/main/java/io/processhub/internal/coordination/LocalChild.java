@@ -436,7 +436,7 @@ final class LocalChild {
 
     /** Return whether this is a failing active replica that has completed its backoff. */
     boolean isReplaceable() {
-        return this.condition.isBackingOff() && role() == Role.ACTIVE && this.phase == ChildPhase.STOPPED;
+        return this.condition.yieldsToStandby() && role() == Role.ACTIVE && this.phase == ChildPhase.STOPPED;
     }
 
     /** Return whether the child cannot run on this member and should be relocated. */

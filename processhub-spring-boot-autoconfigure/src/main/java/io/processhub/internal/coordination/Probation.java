@@ -200,7 +200,7 @@ final class Probation {
         if (isPending() && other != null
                 && other.application().version().equals(this.member.membership().self().application().version())) {
             this.peers.add(other.id());
-            request.passed().forEach((type) -> trialsOf(type).share());
+            request.passed().forEach((type) -> trialsOf(type).share(!other.application().version().isEmpty()));
         }
     }
 

@@ -253,7 +253,7 @@ final class Restarts {
         ChildRecord row = this.registry.view().get(child.key());
         // Reconciliation passes the active role to the standby, and then restarts the
         // child.
-        if (child.condition().isBackingOff() && row != null && this.roles.healthyStandby(row) != null
+        if (child.condition().yieldsToStandby() && row != null && this.roles.healthyStandby(row) != null
                 || !mayStart(child)) {
             child.awaitStart();
         }

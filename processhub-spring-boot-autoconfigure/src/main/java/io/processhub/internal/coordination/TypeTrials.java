@@ -108,9 +108,13 @@ final class TypeTrials {
         return this.passed;
     }
 
-    /** Accept the trial of another member, unless a child has failed on this one. */
-    void share() {
-        this.passed |= this.failedTrials == 0 && this.loans.values().stream().allMatch((loan) -> loan.error() == null);
+    /**
+     * Accept the trial of another member.
+     * @param sameCode whether that outweighs the failures on this member
+     */
+    void share(boolean sameCode) {
+        this.passed |= sameCode
+                || this.failedTrials == 0 && this.loans.values().stream().allMatch((loan) -> loan.error() == null);
     }
 
     /** End the current trial without a result. */

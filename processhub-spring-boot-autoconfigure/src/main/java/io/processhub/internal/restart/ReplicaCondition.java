@@ -241,9 +241,18 @@ public final class ReplicaCondition {
         return decision;
     }
 
-    /** Return whether the replica has failed so often that a standby should take over. */
     public boolean isBackingOff() {
         return this.backingOff;
+    }
+
+    /**
+     * Return whether the replica has failed so often that a standby should take over. If
+     * the first moves have not helped, each member gets several attempts, because an
+     * upstream may refuse the first one after every move.
+     */
+    public boolean yieldsToStandby() {
+        int restarts = this.backingOff ? history().consecutiveRestarts() : 0;
+        return this.backingOff && (restarts < 2 * REPEATED || restarts % REPEATED == 0);
     }
 
     private boolean needsHeartbeat() {

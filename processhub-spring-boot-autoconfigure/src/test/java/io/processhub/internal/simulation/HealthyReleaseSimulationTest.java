@@ -51,6 +51,24 @@ class HealthyReleaseSimulationTest {
     }
 
     @Test
+    void childWithAStandbyRecoversAlthoughEachMoveOfItsRoleIsRefusedAtFirst() {
+        HealthyRollout rollout = new HealthyRollout(Seeds.one());
+        rollout.startOldRelease(2, 1, 2);
+        SimUpstream upstream = rollout.simulation().upstream();
+        upstream.setRefusal(Refusal.AFTER_A_MOVE, Duration.ofSeconds(20));
+        upstream.refuse(List.of(), (_) -> true);
+        rollout.dropConnections();
+        rollout.run(120);
+
+        upstream.acceptAll();
+        rollout.run(180);
+        upstream.takeConnections();
+        rollout.run(100);
+
+        assertThat(upstream.takeConnections()).as("further attempts").isEmpty();
+    }
+
+    @Test
     void childrenPollEveryHundredSeconds() {
         HealthyRollout rollout = new HealthyRollout(Seeds.one());
         rollout.simulation().setup().useHeartbeats(Duration.ofMinutes(5));
