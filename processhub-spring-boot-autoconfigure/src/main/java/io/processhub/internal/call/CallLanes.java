@@ -178,7 +178,7 @@ final class CallLanes implements CallReplies {
             case CallRoutes.Route.Held held -> {
                 lane.hold(held.reason(), now);
                 if (EntityKeys.isEntity(key)) {
-                    // An entity may leave no record that would supersede a stale hint.
+                    // A range may leave no record that would supersede a stale hint.
                     lane.expectAt(null);
                 }
             }
@@ -300,9 +300,8 @@ final class CallLanes implements CallReplies {
         if (lane != null) {
             lane.returned(batch, numbers, holder, reason);
             if (holder == null && EntityKeys.isEntity(key) && lane.isBouncing()) {
-                // Calls keep being returned, so request an activation. The entity may
-                // have been passivated without this member's view noticing, because the
-                // registry keeps the record of a removal only briefly.
+                // Calls keep being returned, so request an activation. The entity's
+                // range may have stopped without this member's view noticing.
                 activate(key, lane);
             }
             sendReady(key, lane);

@@ -386,7 +386,7 @@ public final class ChildThreads {
             .collect(Collectors.toSet());
     }
 
-    /** Return the children that have their own records, as a live view. */
+    /** Return the children other than entities, as a live view. */
     public Set<ChildKey> keysWithRecords() {
         return Collections.unmodifiableSet(this.running.keySet());
     }

@@ -31,7 +31,7 @@ public record Receivers(Locator locator, Host host, ChildClient.Caller calls) {
         /** Return whether no member has the type of an entity or of an existing child. */
         boolean hasUndefinedType(ChildKey key);
 
-        /** Return a child's own record in this member's view of the registry. */
+        /** Return a child's record in this member's view of the registry. */
         Optional<ChildRecord> findRecord(ChildKey key);
 
     }
