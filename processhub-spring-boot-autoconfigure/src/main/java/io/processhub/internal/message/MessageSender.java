@@ -67,7 +67,8 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
      * A row distinguishes the starts of a child, so a stop deletes only its own timers.
      */
     static ChildKey senderKey(StateBinding child) {
-        return (child.row() instanceof StateRow row) ? row.key() : child.key();
+        StateRow row = child.row();
+        return (row != null) ? row.key() : child.key();
     }
 
     public void cancel(ChildKey receiver, String name, boolean interrupt) {

@@ -404,7 +404,8 @@ public class UnitOfWork {
      * @throws ChildStateException if they cannot be stored
      */
     public final void flush() {
-        if (this.attempts.failedCallback() instanceof Throwable cause) {
+        Throwable cause = this.attempts.failedCallback();
+        if (cause != null) {
             throw new ChildStateException(this.child.key(), "a callback within this work has failed", cause);
         }
         if (this.child instanceof TransactionalState state && !this.detachedValues.isEmpty()
