@@ -41,7 +41,7 @@ final class CallerTransaction implements TransactionSynchronization, Transaction
     /** The changes so far, unless they are too large, for {@link #sendAs}. */
     private final List<MessageChange> retained = new ArrayList<>();
 
-    private final Map<Object, Integer> savepoints = new IdentityHashMap<>(0);
+    private final IdentityHashMap<Object, Integer> savepoints = new IdentityHashMap<>(0);
 
     private long bytes;
 

@@ -363,11 +363,11 @@ final class RangeInstance {
         if (signal instanceof CoordinatorInput.ChildExited exited) {
             post(true, () -> exited(exited));
         }
-        else if (!(signal instanceof CoordinatorInput.ChildUp)) {
+        else if (!(signal instanceof CoordinatorInput.ChildUp up)) {
             post(false, () -> this.range.on(signal, now()));
         }
         else if (this.remembered != null) {
-            post(false, () -> this.retries.activated(((CoordinatorInput.ChildUp) signal).key(), now()));
+            post(false, () -> this.retries.activated(up.key(), now()));
         }
     }
 
