@@ -57,9 +57,10 @@ abstract class DiscoveryContract {
             assertThat(third.entity(CounterApi.class, "a", CallOptions.defaults().withEntityType("counter")).add(1))
                 .isEqualTo(2);
             assertThat(third.find("@entity/counter/a").orElseThrow().epoch()).as("not restarted").isEqualTo(epoch);
-            await().untilAsserted(() -> assertThat(jdbc.queryForList("select 1 from FOUND_MEMBER")).hasSize(3));
+            String members = "select 1 from FOUND_MEMBER where cluster_name = 'hub-default'";
+            await().untilAsserted(() -> assertThat(jdbc.queryForList(members)).hasSize(3));
             cluster.context(third).close();
-            assertThat(jdbc.queryForList("select 1 from FOUND_MEMBER")).hasSize(2);
+            assertThat(jdbc.queryForList(members)).hasSize(2);
         }
     }
 
