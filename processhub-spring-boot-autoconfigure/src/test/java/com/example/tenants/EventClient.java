@@ -27,7 +27,7 @@ public class EventClient {
             .headers("Authorization", "Bearer " + account.password(), "Last-Event-ID", String.valueOf(after))
             .build();
         HttpClient http = HttpClient.newHttpClient();
-        CompletableFuture.runAsync(() -> {
+        var _ = CompletableFuture.runAsync(() -> {
             try {
                 var response = http.send(request, BodyHandlers.ofLines());
                 response.body().map(Long::valueOf).forEach(listener::onEvent);

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -64,7 +64,7 @@ public final class CallbackBenchmark {
             for (int children : options.numbers("children")) {
                 for (int run = -options.number("warmups"); run < options.number("runs"); run++) {
                     report.noteLoad();
-                    Map<String, Double> rates = new ConcurrentHashMap<>();
+                    Map<String, Double> rates = new TreeMap<>();
                     for (String type : types) {
                         rates.put(type, rate(context.getBean(ProcessHubOperations.class), type, children,
                                 options.number("millis")));

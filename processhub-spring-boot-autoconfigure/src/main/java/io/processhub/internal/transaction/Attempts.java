@@ -178,7 +178,9 @@ public final class Attempts {
         boolean failed = true;
         try {
             Object result = invocation.proceed();
-            Future<?> done = (result instanceof Future<?> future && future.isDone()) ? future : null;
+            // The result of completedStage() supports no method of Future.
+            Object readable = (result instanceof CompletableFuture<?> stage) ? stage.toCompletableFuture() : result;
+            Future<?> done = (readable instanceof Future<?> future && future.isDone()) ? future : null;
             if (done != null && done.state() != Future.State.SUCCESS) {
                 return result;
             }

@@ -28,6 +28,9 @@ interface Upstream extends AutoCloseable {
 
     void publish(String event) throws Exception;
 
+    @Override
+    void close() throws IOException;
+
     /** An embedded MQTT broker. */
     final class Broker implements Upstream {
 
@@ -67,9 +70,14 @@ interface Upstream extends AutoCloseable {
         }
 
         @Override
-        public void close() throws Exception {
-            this.connection.close();
-            this.broker.stop();
+        public void close() throws IOException {
+            try {
+                this.connection.close();
+                this.broker.stop();
+            }
+            catch (Exception ex) {
+                throw new IOException(ex);
+            }
         }
 
     }

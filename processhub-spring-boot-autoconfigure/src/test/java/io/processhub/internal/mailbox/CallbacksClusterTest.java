@@ -72,7 +72,7 @@ class CallbacksClusterTest {
             listener.onReading(5);
             assertThatThrownBy(() -> listener.onReading(-1)).isInstanceOf(IOException.class);
 
-            await().until(() -> listeners.get(id) != listener);
+            await().until(() -> !listener.equals(listeners.get(id)));
             assertThatThrownBy(() -> listener.onReading(7)).isInstanceOf(ChildCallException.class);
         }
         assertThat(api.total()).isEqualTo(10);
@@ -91,7 +91,7 @@ class CallbacksClusterTest {
         Listener listener = listeners.get("c2");
         assertThatThrownBy(() -> api.poll(-1)).isInstanceOf(ChildCallException.class);
 
-        await().until(() -> listeners.get("c2") != listener);
+        await().until(() -> !listener.equals(listeners.get("c2")));
         assertThat(api.total()).isEqualTo(5);
         assertThat(readings("c2")).containsExactly(5);
     }
@@ -166,7 +166,7 @@ class CallbacksClusterTest {
         /** Acts like a synchronous client that swallows exceptions. */
         @Override
         public void poll(int amount) {
-            catchThrowable(() -> listeners.get(this.child.key().value()).onReading(amount));
+            var _ = catchThrowable(() -> listeners.get(this.child.key().value()).onReading(amount));
         }
 
     }

@@ -33,6 +33,7 @@ import reactor.core.publisher.Mono;
 import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -66,7 +67,8 @@ class CallbacksTest {
         assertThat(listener.on(2, () -> ChildContext.current().orElseThrow().key() + MDC.get("processhub.child")))
             .isEqualTo("d1d1");
         assertThat(ChildContext.current()).isEmpty();
-        assertThat(listener).isEqualTo(listener).hasToString("Callbacks of child 'd1'");
+        assertThat(List.of(listener).indexOf(listener)).isZero();
+        assertThat(listener).hasToString("Callbacks of child 'd1'");
     }
 
     @Test
@@ -80,7 +82,7 @@ class CallbacksTest {
         assertThat(first.toCompletableFuture()).isNotDone();
 
         gate.countDown();
-        get(rest.getLast().thenRun(() -> catchThrowable(() -> listener.on(100, () -> null))));
+        get(rest.getLast().thenRun(() -> assertThatNoException().isThrownBy(() -> listener.on(100, () -> null))));
         assertThat(this.kit.savedState()).contains(IntStream.rangeClosed(0, 100).boxed().toList());
     }
 
@@ -104,7 +106,7 @@ class CallbacksTest {
         CountDownLatch gate = new CountDownLatch(1);
         listener.later(1, () -> {
             gate.await();
-            return CompletableFuture.failedFuture(new IOException("broken"));
+            return CompletableFuture.failedStage(new IOException("broken"));
         });
         CompletionStage<?> next = listener.later(2, () -> null);
         gate.countDown();
@@ -156,14 +158,14 @@ class CallbacksTest {
     void closingAClientThatAwaitsAHangingCallbackDoesNotDeadlock() {
         Listener listener = start();
         CompletableFuture<?> begun = new CompletableFuture<>();
-        this.client.reader = CompletableFuture.runAsync(
+        this.client.reader = CompletableFuture.supplyAsync(
                 () -> catchThrowable(
                         () -> listener.on(1, () -> begun.complete(null) ? pass(new CountDownLatch(1)) : null)),
                 Thread::startVirtualThread);
         get(begun);
         CompletableFuture<ExitReason> end = CompletableFuture.supplyAsync(this.kit::stop, Thread::startVirtualThread);
         get(this.client.reader);
-        catchThrowable(() -> get(end));
+        var _ = catchThrowable(() -> get(end));
         assertThat(this.kit.awaitEnd()).isInstanceOf(ExitReason.Stopped.class);
     }
 
@@ -340,7 +342,7 @@ class CallbacksTest {
 
         @Override
         public void echo(int event, boolean callbackThrows, boolean callThrows) {
-            catchThrowable(() -> get(this.client.listener).on(event, () -> {
+            var _ = catchThrowable(() -> get(this.client.listener).on(event, () -> {
                 if (callbackThrows) {
                     throw new IOException("broken");
                 }
