@@ -88,7 +88,7 @@ public final class TestApplications implements AutoCloseable {
      */
     public static ClusterTestKit kit(Class<?>... sources) {
         return ClusterTestKit.of(sources)
-            .properties(TestCluster.LONG_LEASE, "spring.main.web-application-type=none",
+            .properties(TestCluster.LONG_LEASE, "spring.main.web-application-type=none", "processhub.hub-id=default",
                     "processhub.cluster.port=" + FixedPlacement.ports());
     }
 

@@ -23,7 +23,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * @param localMember the boot ID of this member
  * @param members the number of visible members
  * @param children the number of children on all members
- * @param states the number of children in each {@linkplain ChildPage#stateOf state}
+ * @param states the number of children in each {@linkplain ChildStates state}
  * @param blocked the calls and callbacks on this member that have been blocked the
  * longest
  */

@@ -10,6 +10,7 @@ import java.util.Map;
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.LocalMember;
 
 /**
@@ -60,7 +61,18 @@ final class MigrationLogger {
 
         private int count;
 
+        private int ranges;
+
+        private String text() {
+            return ((this.ranges > 0) ? ", with " + this.ranges + " ranges of entities" : "") + ": " + this.count + " "
+                    + this.named + ((this.count > MAX_NAMED) ? " and more" : "");
+        }
+
         private void add(ChildKey key) {
+            if (EntityRanges.isRange(key)) {
+                this.ranges++;
+                return;
+            }
             this.count++;
             if (this.named.size() < MAX_NAMED) {
                 this.named.add(key);
@@ -94,8 +106,7 @@ final class MigrationLogger {
             this.member.later(Duration.between(now, due), this::logIfDue);
             return;
         }
-        this.arrived.forEach((origin, children) -> this.member.info(origin.text(this.member.self()) + ": "
-                + children.count + " " + children.named + ((children.count > MAX_NAMED) ? " and more" : "")));
+        this.arrived.forEach((origin, children) -> this.member.info(origin.text(this.member.self()) + children.text()));
         this.arrived.clear();
     }
 

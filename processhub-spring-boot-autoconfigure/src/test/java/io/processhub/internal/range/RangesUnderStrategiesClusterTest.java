@@ -24,9 +24,12 @@ import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -44,8 +47,10 @@ class RangesUnderStrategiesClusterTest {
 
     @ParameterizedTest
     @ValueSource(strings = "oldest")
-    void fewEntitiesWorkThroughAJoinAndAKill(String strategy) {
+    @ExtendWith(OutputCaptureExtension.class)
+    void fewEntitiesWorkThroughAJoinAndAKill(String strategy, CapturedOutput output) {
         run(strategy, 50);
+        assertThat(output).containsPattern("Children moved from .*, with \\d+ ranges of entities: 0 ");
     }
 
     @Tag("long")

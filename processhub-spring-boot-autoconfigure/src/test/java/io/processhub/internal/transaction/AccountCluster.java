@@ -41,9 +41,9 @@ public final class AccountCluster implements AutoCloseable {
         this.kit = TestApplications.kit(sources.toArray(Class<?>[]::new))
             .clock(this.clock)
             .properties("spring.datasource.url=" + url, "spring.datasource.hikari.maximum-pool-size=4",
-                    "processhub.hub-id=default", "processhub.durability.store=jdbc",
-                    "processhub.durability.initialize-schema=always", "processhub.durability.cluster-settle=100ms",
-                    "processhub.messages.max-attempts=3", "processhub.messages.max-backlog=700")
+                    "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always",
+                    "processhub.durability.cluster-settle=100ms", "processhub.messages.max-attempts=3",
+                    "processhub.messages.max-backlog=700")
             .properties(properties)
             .start(2);
         jdbc().execute(

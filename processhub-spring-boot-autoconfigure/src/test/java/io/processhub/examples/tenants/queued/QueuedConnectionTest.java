@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 
 import io.processhub.Role;
 import io.processhub.test.ChildTestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.transaction.support.TransactionOperations;
@@ -14,6 +15,7 @@ import org.springframework.transaction.support.TransactionOperations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("supervision")
 class QueuedConnectionTest {
 
     @Test
