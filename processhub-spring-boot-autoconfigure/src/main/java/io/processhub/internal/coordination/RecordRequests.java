@@ -168,8 +168,10 @@ abstract class RecordRequests<C extends RecordRequests.Change> {
         for (C change : open) {
             if (change.writtenAt != null) {
                 awaitEffect(change, row);
+                continue;
             }
-            else if (command(change, row) instanceof RegistryCommand command) {
+            RegistryCommand command = command(change, row);
+            if (command != null) {
                 this.calls.add(command);
                 return true;
             }

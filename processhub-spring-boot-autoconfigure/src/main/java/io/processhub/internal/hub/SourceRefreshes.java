@@ -82,7 +82,8 @@ final class SourceRefreshes {
             responses.values().forEach((response) -> response.cancel(false));
         }
         responses.forEach((source, response) -> {
-            if (response.join().failure() instanceof String failure) {
+            String failure = response.join().failure();
+            if (failure != null) {
                 throw new ProcessHubException("The refresh of source '" + source + "' failed: " + failure);
             }
         });
