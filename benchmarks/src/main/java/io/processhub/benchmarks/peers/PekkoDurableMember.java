@@ -3,6 +3,7 @@ package io.processhub.benchmarks.peers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 
 import ch.qos.logback.classic.Level;
@@ -75,7 +76,7 @@ public final class PekkoDurableMember {
                 register(sharding, Deposits.ACTIVE, defaults.withNoPassivationStrategy()), Deposits.PASSIVATING,
                 register(sharding, Deposits.PASSIVATING, defaults));
         BiFunction<String, String, Wallet> wallets = (type,
-                id) -> (cents) -> sharding.entityRefFor(types.get(type), id)
+                id) -> (cents) -> sharding.entityRefFor(Objects.requireNonNull(types.get(type)), id)
                     .<Balance>ask((replyTo) -> new Deposit(cents, replyTo), ASK_TIMEOUT)
                     .toCompletableFuture()
                     .join()

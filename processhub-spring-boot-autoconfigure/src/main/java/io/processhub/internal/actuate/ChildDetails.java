@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The endpoint's detailed description of one child.
  *
- * @param state see {@link ChildPage#stateOf}; {@code PASSIVATED} for an entity that is
- * only stored
+ * @param state see {@link ChildStates}; {@code PASSIVATED} for an entity that is only
+ * stored
  * @param args the arguments, with sensitive values masked
  * @param metadata the metadata, with sensitive values masked
  * @param restart the child's own restart policy, or {@code null} if it uses the hub's
