@@ -123,9 +123,11 @@ public record ChildPage(List<Row> children, @Nullable String next) {
         return member == null || row.claims().stream().anyMatch((claim) -> Query.isNamed(member, claim.member()));
     }
 
-    private static boolean isIn(@Nullable String state, ChildRecord row, ChildStates states) {
+    /** Return whether a child, or any of its replicas, is in a state. */
+    static boolean isIn(@Nullable String state, ChildRecord row, ChildStates states) {
         return state == null || (state.equals(Query.FAILING) ? FailingReplicas.failingReplica(row).isPresent()
-                : state.equals(states.of(row)));
+                : state.equals(states.of(row))
+                        || ChildStates.replicas(row).stream().anyMatch((claim) -> state.equals(states.of(row, claim))));
     }
 
 }

@@ -154,7 +154,7 @@ class HubEndpointClusterTest {
             textBlock = """
                     400 | /default/children?limit=0       | limit: 0 (expected: 1 to 1000)
                     400 | /default/children?limit=many    | limit: many (expected: 1 to 1000)
-                    400 | /default/children?state=runing  | state: runing (expected: one of [STARTING, RUNNING, RESTARTING, FAILED, STUCK, PENDING, PAUSED, FAILING]); did you mean 'RUNNING'?
+                    400 | /default/children?state=runing  | state: runing (expected: one of [STARTING, RUNNING, RESTARTING, FAILED, STUCK, PENDING, PAUSED, UNREACHABLE, FAILING]); did you mean 'RUNNING'?
                     400 | /default/children?member=nobody | member: nobody (expected: the address or boot ID of one of [
                     400 | /default/child                  | id: not set (expected: the ID of a child)
                     404 | /default/child?id=nobody        | there is no child 'nobody'
