@@ -14,7 +14,6 @@ import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
@@ -136,13 +135,12 @@ public final class DerivedDefaults {
         return environment.getProperty(TEST, Boolean.class, false);
     }
 
-    /** Return whether a JDBC URL belongs to one of Spring Boot's embedded databases. */
+    /**
+     * Return whether a JDBC URL, even that of a wrapping driver, names a database in
+     * memory. Spring Boot's own check is in a module that an application may lack.
+     */
     static boolean isEmbedded(String url) {
-        // Spring Boot would take any URL for Derby's.
-        return url.contains(":derby:memory:")
-                || ClassUtils.isPresent("org.springframework.boot.jdbc.EmbeddedDatabaseConnection", null)
-                        && Stream.of(EmbeddedDatabaseConnection.H2, EmbeddedDatabaseConnection.HSQLDB)
-                            .anyMatch((type) -> EmbeddedDatabaseConnection.isEmbedded(type.getDriverClassName(), url));
+        return Stream.of(":h2:mem:", ":hsqldb:mem:", ":derby:memory:").anyMatch(url::contains);
     }
 
     /** Return the names of the hubs. That of a single unnamed hub is empty. */
