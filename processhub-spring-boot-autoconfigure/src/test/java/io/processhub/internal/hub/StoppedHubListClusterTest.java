@@ -29,7 +29,8 @@ class StoppedHubListClusterTest {
             IntStream.range(0, 10).forEach((i) -> hub.entity(DoorApi.class, "door-" + i).knock());
             EntityRequests entities = (EntityRequests) ReflectionTestUtils
                 .getField(cluster.members().getFirst().bean(LocalHub.class).registry(), "entities");
-            AtomicLong requests = (AtomicLong) ReflectionTestUtils.getField(entities.directory(), "numbers");
+            AtomicLong requests = (AtomicLong) ReflectionTestUtils
+                .getField(ReflectionTestUtils.getField(entities.directory(), "lookups"), "numbers");
             hub.stopHub().join();
             await().until(() -> hub.children().isEmpty());
             long before = requests.get();
