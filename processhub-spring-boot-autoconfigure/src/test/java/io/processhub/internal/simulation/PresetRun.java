@@ -117,7 +117,7 @@ final class PresetRun {
                 : has(Choice.LATE_FAILURES) ? Behavior.THROWS_AFTER_THREE_SECONDS : Behavior.THROWS;
         this.simulation.upstream().behave((node, _) -> node.equals(broken) ? defect : Behavior.WORKS);
         int fullSeconds = 0;
-        for (int i = 0; i < 45; i++) {
+        for (int i = 0; i < 60; i++) {
             this.simulation.run(Duration.ofSeconds(1));
             assertThat(broken.isProven() && children > 0).as("a broken release is ready after %d s", i).isFalse();
             assertThat(broken.active()).as("children of the broken member").hasSizeLessThanOrEqualTo(3);
