@@ -37,6 +37,9 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
 
     private static final List<String> OF_PEKKO = List.of("start", "ask", "idle", "kill", "join", "crash", "freeze");
 
+    /** Pekko's remoting accesses this package through Agrona. */
+    private static final List<String> PEKKO_JVM = List.of("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED");
+
     /** Ignite moves no running singleton service to a joining member. */
     private static final List<String> OF_IGNITE = List.of("start", "ask", "idle", "kill", "crash", "freeze");
 
@@ -68,10 +71,10 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
             throw new IllegalArgumentException("strategies: " + name + " (expected: no cache for " + DURABLE + ")");
         }
         return switch (kind) {
-            case "pekko" -> new Subject(name, PekkoMember.class, List.of(), List.of(), "idle", OF_PEKKO);
+            case "pekko" -> new Subject(name, PekkoMember.class, PEKKO_JVM, List.of(), "idle", OF_PEKKO);
             case "ignite" -> new Subject(name, IgniteMember.class, IgniteMember.JVM, List.of(), "idle", OF_IGNITE);
             case "pekko-jdbc" ->
-                new Subject(name, PekkoDurableMember.class, List.of(), List.of(), "wallet", List.of("writes"));
+                new Subject(name, PekkoDurableMember.class, PEKKO_JVM, List.of(), "wallet", List.of("writes"));
             case "entities" -> hub(name, "wallet", List.of("writes"), TOLERANCE + "strategy=database",
                     "--processhub.durability.store=jdbc", "--processhub.durability.initialize-schema=always");
             case "state" ->
