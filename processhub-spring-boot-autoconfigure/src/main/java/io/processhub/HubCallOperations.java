@@ -266,9 +266,10 @@ public interface HubCallOperations {
      * Delete the state, alarm and idempotency keys of an entity, in order with its calls.
      * A later call finds a new entity. The deletion succeeds even if the entity does not
      * exist or cannot be activated. Its pending and failed messages to itself are deleted
-     * too. Its other messages remain, and activate it again, even if they were sent
-     * before. To remove them as well, use {@link #erase}. Like any call, the deletion
-     * first activates an inactive entity.
+     * too. The deletion waits for the caller's due messages, and fails if one remains
+     * after the timeout. All other messages remain, and activate the entity again. To
+     * remove them as well, use {@link #erase}. Like any call, the deletion first
+     * activates an inactive entity.
      * <p>
      * If an entity deletes itself in a call, message, alarm or listener, the future
      * completes at once. The deletion is then the last change that this work commits. In

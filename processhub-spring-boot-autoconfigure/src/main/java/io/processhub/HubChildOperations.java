@@ -162,6 +162,9 @@ public interface HubChildOperations {
      * throws an {@link IllegalStateException}, and so does a stop after a message that is
      * due. After the commit, the thread's operations on that child wait for the stop.
      * <p>
+     * A stop waits for the caller's committed messages to the children. If one is still
+     * due after 10 seconds, the future fails, and no child is stopped.
+     * <p>
      * With the {@code jdbc} store, no instance of a child can commit its {@link State},
      * or SQL in a transaction with it, after the stop is acknowledged. With a custom
      * store under the {@code divergence} strategy, the other side of a partition runs the

@@ -6,6 +6,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.splitbrainprotection.SplitBrainProtection;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.MapQuorum;
+import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.internal.time.Polling;
 
@@ -24,7 +25,7 @@ public final class MapProtection {
     }
 
     /**
-     * Wait until Hazelcast has evaluated the split-brain protection for the first time.
+     * Make Hazelcast evaluate the split-brain protection, and wait for the first result.
      * Until then it rejects all writes, regardless of the cluster size. The wait is
      * limited to one heartbeat interval plus a margin. It is skipped if the cluster is
      * too small or the map is not protected.
@@ -38,6 +39,7 @@ public final class MapProtection {
         }
         SplitBrainProtection protection = hazelcast.getSplitBrainProtectionService().getSplitBrainProtection(name);
         Duration longest = HazelcastHeartbeat.of(hazelcast.getConfig()).interval().plus(MARGIN);
+        MemberNode.of(hazelcast).evaluateProtections();
         Polling.await(() -> protection.hasMinimumSize() || !quorum.apply(hazelcast.getCluster().getMembers()), longest);
     }
 

@@ -124,10 +124,9 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
             return CompletableFuture.allOf();
         }
         Duration timeout = Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT);
-        return this.hub.order()
-            .remove("delete", List.of(key), timeout,
-                    () -> call(key, DELETE, new Object[0], timeout, null).thenAccept((_) -> {
-                    }));
+        return this.hub.remove("delete", List.of(key), timeout,
+                () -> call(key, DELETE, new Object[0], timeout, null).thenAccept((_) -> {
+                }));
     }
 
     @Override

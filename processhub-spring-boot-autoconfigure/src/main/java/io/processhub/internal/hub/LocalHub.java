@@ -243,6 +243,11 @@ public final class LocalHub implements Hub {
         return new OperationOrder(this.hubId);
     }
 
+    <T> CompletableFuture<T> remove(String verb, List<ChildKey> keys, Duration timeout,
+            Supplier<CompletableFuture<T>> work) {
+        return order().remove(verb, keys, timeout, this.run.hosting().sender().delivered(keys, timeout), work);
+    }
+
     /** Set the lifecycle that starts and stops this hub and its sources. */
     void setLifecycle(HubLifecycle lifecycle) {
         this.lifecycle = lifecycle;
@@ -297,8 +302,7 @@ public final class LocalHub implements Hub {
     public CompletableFuture<StopResult> stop(List<ChildKey> keys) {
         EntityRequests requests = this.run.hosting().entityRequests();
         requests.locator().gate().requireChanges();
-        return guard(order().remove("stop", keys, Requests.TIMEOUT, () -> requests.stop(keys)), keys::contains,
-                "stop()");
+        return guard(remove("stop", keys, Requests.TIMEOUT, () -> requests.stop(keys)), keys::contains, "stop()");
     }
 
     @Override

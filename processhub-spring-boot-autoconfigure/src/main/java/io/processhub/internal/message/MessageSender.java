@@ -1,33 +1,42 @@
 package io.processhub.internal.message;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.HubMessage;
+import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.EventLoops;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StateRow;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.CallTransaction;
 import io.processhub.internal.transaction.OperationOrder;
 import io.processhub.internal.transaction.ReactiveTransactions;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.runtime.NotStoredException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds messages to the current call or transaction, within the backlog limit.
@@ -43,14 +52,17 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
      */
     private static final String THREAD_PREFIX = "@caller/" + UUID.randomUUID() + "/";
 
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    /** Spares all other threads the query in {@link #delivered}. */
+    private static final ThreadLocal<Boolean> hasSent = ThreadLocal.withInitial(() -> false);
+
     /** Send a message, and return its ID. */
     public String send(HubMessage message, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers) {
         EventLoops.warnIfBlocked(ProcessHubOperations.class, "send");
         MessageStore store = this.commits.requireDatabase().messages();
-        StateBinding child = UnitOfWork.currentChild();
-        ChildKey running = (child != null) ? senderKey(child) : ChildIdentity.currentKey();
-        String sender = (running != null) ? running.value() : THREAD_PREFIX + Thread.currentThread().threadId()
-                + ((message.group() != null) ? "/" + Lane.groupKey(message.group()) : "");
+        String sender = currentSender(message.group());
+        hasSent.set(true);
         StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
                 store::slotOf)
             .encode(message, sender, this.settings.entities().clock().instant(), (call) -> context(call, sender));
@@ -61,6 +73,44 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
                 stored.dueAt() <= stored.sentAt() && !stored.receiver().equals(ChildIdentity.currentKey()), () -> add(
                         new MessageChange.Send(this.commits.assignLane(stored, message.group(), message.priority()))));
         return stored.id();
+    }
+
+    private static String currentSender(@Nullable String group) {
+        StateBinding child = UnitOfWork.currentChild();
+        ChildKey running = (child != null) ? senderKey(child) : ChildIdentity.currentKey();
+        return (running != null) ? running.value() : THREAD_PREFIX + Thread.currentThread().threadId()
+                + ((group != null) ? "/" + Lane.groupKey(group) : "");
+    }
+
+    /**
+     * Return a future that completes when other children have no due message from the
+     * current sender, and fails if one remains after the timeout.
+     */
+    public CompletableFuture<Void> delivered(List<ChildKey> children, Duration timeout) {
+        TransactionalStore database = this.settings.store().database();
+        List<ChildKey> others = children.stream().filter((key) -> !key.equals(ChildIdentity.currentKey())).toList();
+        // Each call of a child has a new thread.
+        if (database == null || others.isEmpty() || !(hasSent.get() || ChildIdentity.isInCall())) {
+            return CompletableFuture.allOf();
+        }
+        String sender = currentSender(null);
+        long now = this.settings.entities().clock().millis();
+        return CompletableFuture.runAsync(
+                () -> awaitNone(() -> database.messages().findFrom(sender, others, now), timeout),
+                Threads.virtual("processhub-order")::start);
+    }
+
+    private static void awaitNone(Supplier<@Nullable String> messages, Duration timeout) {
+        long end = Time.after(timeout);
+        for (String id = messages.get(); id != null; id = messages.get()) {
+            if (Time.hasPassed(end)) {
+                throw new ProcessHubException(
+                        "The child was not stopped or deleted, because the caller's earlier message " + id
+                                + " to it has not been handled within " + timeout.toMillis()
+                                + " ms. Retry later, or cancel or discard the message.");
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
     }
 
     /**

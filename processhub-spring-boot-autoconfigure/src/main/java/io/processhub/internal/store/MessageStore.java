@@ -103,6 +103,12 @@ public interface MessageStore {
     /** Return any message of a lane. */
     @Nullable StoredMessage findIn(Lane lane);
 
+    /**
+     * Return the ID of any due message from a sender to one of some receivers. A thread's
+     * messages count whatever their group. This method may scan the inboxes.
+     */
+    @Nullable String findFrom(String sender, List<ChildKey> receivers, long now);
+
     /** Count a receiver's due messages, up to a limit. */
     int countDue(ChildKey receiver, long now, int limit);
 

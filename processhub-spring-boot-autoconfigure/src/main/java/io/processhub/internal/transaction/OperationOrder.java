@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -66,11 +67,17 @@ public record OperationOrder(String hubId) {
         return start.submit(lines(Kind.START, children), timeout, work);
     }
 
-    /** Stop or delete children, after the commit of any writing transaction. */
+    /**
+     * Stop or delete children, after the commit of any writing transaction.
+     * @param delivered completes when the caller's committed messages have been handled
+     */
     public <T> CompletableFuture<T> remove(String verb, List<ChildKey> children, Duration timeout,
-            Supplier<CompletableFuture<T>> work) {
+            CompletableFuture<?> delivered, Supplier<CompletableFuture<T>> work) {
         Operation removal = new Operation(() -> verb + " " + children, deferring(false));
         children.forEach((child) -> removal.follow(child, null, Kind.MESSAGE, Kind.START, Kind.REMOVAL));
+        if (delivered.state() != Future.State.SUCCESS) {
+            removal.earlier.add(delivered);
+        }
         return removal.submit(lines(Kind.REMOVAL, children), timeout, work);
     }
 
@@ -182,7 +189,7 @@ public record OperationOrder(String hubId) {
 
         private void follow(Operation other) {
             if (other.isMessage) {
-                // Nothing reports the delivery of a message.
+                // The message has not been committed, so the removal cannot await it.
                 throw new IllegalStateException("Cannot " + this.action.get() + ", because that would overtake the"
                         + " request to " + other.action.get() + " in the same call or transaction. Let the receiver"
                         + " stop or delete itself when it has handled the message.");
@@ -262,8 +269,7 @@ public record OperationOrder(String hubId) {
                     ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
             if (!(cause instanceof CancellationException) && !this.isMessage) {
                 // The caller may ignore the future.
-                log.warn("Hub {}: Failed to {} after the commit: {}", hubId(), this.action.get(),
-                        FailureText.withRoot(cause));
+                log.warn("Hub {}: Failed to {}: {}", hubId(), this.action.get(), FailureText.withRoot(cause));
             }
             return result.completeExceptionally(cause);
         }

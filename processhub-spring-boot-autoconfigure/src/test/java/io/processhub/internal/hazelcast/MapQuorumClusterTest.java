@@ -52,10 +52,12 @@ class MapQuorumClusterTest {
     private final HazelcastMembers network = HazelcastMembers.onMockNetwork(2);
 
     @Test
-    void writesSucceedImmediatelyAfterFirstQuorumCheck() throws Exception {
+    void writesSucceedBeforeTheFirstHeartbeat() throws Exception {
         MapQuorum quorum = new MapQuorum(1);
-        HazelcastInstance member = start(quorum);
-        MapProtection.awaitFirstEvaluation(member, "hub", quorum);
+        HazelcastInstance member = this.members.start(config(quorum).setProperty(HazelcastHeartbeat.INTERVAL, "600")
+            .setProperty(HazelcastHeartbeat.TIMEOUT, "1800"));
+        assertTimeoutPreemptively(TestApplications.LONG,
+                () -> MapProtection.awaitFirstEvaluation(member, "hub", quorum));
         assertThat(write(member, "hub", "a")).isNotNull();
     }
 

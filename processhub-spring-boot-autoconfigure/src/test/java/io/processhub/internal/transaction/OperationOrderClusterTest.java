@@ -21,7 +21,9 @@ import io.processhub.ChildContext;
 import io.processhub.ChildSpec;
 import io.processhub.ErasureSelector;
 import io.processhub.Handover;
+import io.processhub.HubMessage;
 import io.processhub.HubProcess;
+import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartResult;
 import io.processhub.internal.erasure.FinalSearch;
@@ -149,6 +151,55 @@ class OperationOrderClusterTest {
             assertThatIllegalStateException().isThrownBy(() -> delete(account));
         });
         account.awaitState(1L, 2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "none", "transaction", "group", "calls" })
+    void deletionFollowsACommittedMessage(String style) throws Refused {
+        Handle sender = cluster.create("durable");
+        for (int i = 0; i < 10; i++) {
+            Handle account = accountWith(1);
+            HubMessage message = account.message((a) -> a.add(2));
+            switch (style) {
+                case "none" -> hub.send(message);
+                case "transaction" -> sql.executeWithoutResult((_) -> hub.send(message));
+                case "group" -> hub.send(message.inGroup("tenant"));
+                default -> sender.call().plain(script((a) -> a.hub().send(message)));
+            }
+            if (style.equals("calls")) {
+                sender.call()
+                    .plain(script(
+                            (a) -> a.hub().deleteEntity(Accounts.Account.class, account.entityId(), DURABLE).join()));
+            }
+            else {
+                delete(account).join();
+            }
+            assertThat(account.inbox()).isEmpty();
+            assertThat(account.call().amounts()).isEmpty();
+        }
+    }
+
+    @Test
+    void deletionFailsWhileItsSendersMessageWaits() throws Refused {
+        Handle account = accountWith(1);
+        hub.pauseMessages(MessageSelector.ofGroup("held"));
+        String id = hub.send(account.message((a) -> a.add(2)).inGroup("held"));
+        assertThatThrownBy(() -> hub
+            .deleteEntity(Accounts.Account.class, account.entityId(), DURABLE.withTimeout(Duration.ofMillis(200)))
+            .join()).hasMessageContaining("earlier message " + id);
+        assertThat(account.call().amounts()).containsExactly(1L);
+
+        CompletableFuture.supplyAsync(() -> delete(account), Thread::startVirtualThread).join().join();
+        hub.resumeMessages(MessageSelector.ofGroup("held"));
+        account.awaitState(2L);
+    }
+
+    @Test
+    void delayedMessageDoesNotHoldBackADeletion() throws Refused {
+        Handle account = accountWith(1);
+        hub.send(account.message((a) -> a.add(2)).after(Duration.ofDays(1000)));
+        delete(account).join();
+        assertThat(account.call().amounts()).isEmpty();
     }
 
     @ParameterizedTest

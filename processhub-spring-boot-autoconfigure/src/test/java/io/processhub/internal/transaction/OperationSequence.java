@@ -196,10 +196,6 @@ final class OperationSequence {
     }
 
     private CompletableFuture<?> execute(Operation operation, Handle child, long next) throws Accounts.Refused {
-        if (operation == Operation.DELETE || operation == Operation.STOP) {
-            // A message that has been committed is delivered asynchronously.
-            awaitDelivery(child);
-        }
         return switch (operation) {
             case CALL -> CompletableFuture.completedFuture(child.call().plain(script((a) -> a.add(next))));
             case SEND -> CompletableFuture.completedFuture(this.hub.send(child.message((a) -> a.add(next))));

@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.cluster.Member;
+import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.impl.MemberImpl;
 import com.hazelcast.config.AdvancedNetworkConfig;
 import com.hazelcast.config.Config;
@@ -49,6 +50,7 @@ import com.hazelcast.internal.partition.membergroup.DefaultMemberGroup;
 import com.hazelcast.internal.partition.membergroup.MemberGroupFactory;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerConnectionManager;
+import com.hazelcast.internal.services.MembershipServiceEvent;
 import com.hazelcast.logging.LogListener;
 import com.hazelcast.spi.impl.operationservice.impl.Invocation;
 import com.hazelcast.spi.partitiongroup.MemberGroup;
@@ -120,6 +122,17 @@ public final class MemberNode {
     /** Return the ID that the cluster received when it was formed. */
     public @Nullable UUID clusterId() {
         return this.node.getClusterService().getClusterId();
+    }
+
+    /**
+     * Evaluate the split-brain protections now, instead of at the next heartbeat. Any
+     * event causes that, and one that is neither a join nor a departure does nothing
+     * else.
+     */
+    public void evaluateProtections() {
+        ClusterServiceImpl cluster = this.node.getClusterService();
+        MembershipEvent neutral = new MembershipEvent(cluster, cluster.getLocalMember(), 0, cluster.getMembers());
+        this.node.getNodeEngine().getSplitBrainProtectionService().memberRemoved(new MembershipServiceEvent(neutral));
     }
 
     public int clusterSize() {

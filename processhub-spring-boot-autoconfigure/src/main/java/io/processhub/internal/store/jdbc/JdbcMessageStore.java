@@ -222,6 +222,23 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     @Override
+    public @Nullable String findFrom(String sender, List<ChildKey> receivers, long now) {
+        List<String> found = this.executor.execute((session) -> {
+            List<String> ids = new ArrayList<>();
+            for (List<ChildKey> part : session.split(receivers, (_) -> 0)) {
+                Sql sql = new Sql("select id from " + this.table.name() + " where ")
+                    .in("inbox", part.stream().map(this.table::inbox).toList())
+                    .add(" and due_at <= ? and (sender = ? or sender like '@caller/%' and sender like ?)", now, sender,
+                            sender + "/%")
+                    .add(session.dialect().limit(1));
+                ids.addAll(MessageTable.query(session, sql, (row) -> row.getString(1)));
+            }
+            return ids;
+        });
+        return found.isEmpty() ? null : found.getFirst();
+    }
+
+    @Override
     public List<Head> headsOf(ChildKey receiver, long now) {
         return query(
                 new Sql("select sender, coalesce(poll_queue, '') as lane, least(due_at, 1) as late, min(due_at),"
