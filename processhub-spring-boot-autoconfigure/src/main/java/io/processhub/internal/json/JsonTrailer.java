@@ -7,8 +7,11 @@ package io.processhub.internal.json;
  */
 enum JsonTrailer {
 
-    /** The type ID of an enum constant whose text does not identify its enum. */
-    ENUM_TYPE('\n'),
+    /**
+     * The type ID of an enum constant whose text does not identify its enum, or the mark
+     * of {@link UntypedNumbers}.
+     */
+    TYPE('\n'),
 
     /** The {@link ListOrder} and the user of the call that a stored reply belongs to. */
     REQUEST('\r');

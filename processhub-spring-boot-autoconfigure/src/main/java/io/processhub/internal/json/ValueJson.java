@@ -230,6 +230,9 @@ public final class ValueJson {
      */
     public String writeReply(@Nullable Object value, Type declared) {
         String json = write(value, declared);
+        if (UntypedNumbers.losesClass(value, declared)) {
+            return UntypedNumbers.mark(json);
+        }
         return (value instanceof Enum<?> constant) ? appendEnumType(json, constant, tree(json)) : json;
     }
 
@@ -238,6 +241,7 @@ public final class ValueJson {
      * @throws JacksonException if the JSON does not match the type
      */
     public @Nullable Object readReply(String json, Type type) {
+        UntypedNumbers.requireDeclared(json, type(type));
         String id = enumType(json, type);
         return read((id != null) ? "[" + id + "," + json + "]" : json, type);
     }
@@ -250,14 +254,14 @@ public final class ValueJson {
         if (written.isContainer() || !SealedTypeIntrospector.isAmbiguous(constant, written.asString(""))) {
             return json;
         }
-        return JsonTrailer.ENUM_TYPE.append(json,
+        return JsonTrailer.TYPE.append(json,
                 SealedTypeIntrospector.id(constant.getDeclaringClass()).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Return the appended type ID as JSON, if there is one and the type needs it. */
     private @Nullable String enumType(String json, Type type) {
-        byte[] id = JsonTrailer.ENUM_TYPE.read(json);
-        return (id.length > 0 && SealedTypeIntrospector.needsTypeId(type(type).getRawClass()))
+        byte[] id = JsonTrailer.TYPE.read(json);
+        return (id.length > 0 && !UntypedNumbers.isMarked(json) && SealedTypeIntrospector.needsTypeId(type(type).getRawClass()))
                 ? this.mapper.writeValueAsString(new String(id, StandardCharsets.UTF_8)) : null;
     }
 
@@ -372,6 +376,9 @@ public final class ValueJson {
     public String writeAll(@Nullable Object[] values, Type[] declared) {
         String json = writeAll(values, declared, this::writeArgument);
         // Only the receiver of tell or ask knows the type of its message.
+        if (values.length == 1 && UntypedNumbers.losesClass(values, declared)) {
+            return UntypedNumbers.mark(json);
+        }
         return (values.length == 1 && declared[0] == Object.class && values[0] instanceof Enum<?> constant)
                 ? appendEnumType(json, constant, tree(json).path(0)) : json;
     }
@@ -517,6 +524,7 @@ public final class ValueJson {
             for (int i = 0; i < types.length; i++) {
                 int index = i;
                 JavaType type = type(types[i]);
+                UntypedNumbers.requireDeclared(json, type);
                 BiPredicate<Class<?>, String> required = (owner, name) -> json.endsWith(WHOLE)
                         || waits.getAsBoolean() && !this.check.isIgnored(tree(json).path(index), type, owner, name);
                 more = more && parser.nextToken() != JsonToken.END_ARRAY;

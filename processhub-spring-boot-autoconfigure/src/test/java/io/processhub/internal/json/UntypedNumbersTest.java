@@ -12,6 +12,7 @@ import io.processhub.ChildKey;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
 import io.processhub.Json;
+import io.processhub.MessageReceiver;
 import io.processhub.State;
 import io.processhub.internal.message.MessageEncoder;
 import io.processhub.internal.type.ArgsJson;
@@ -54,7 +55,7 @@ class UntypedNumbersTest {
         Stream
             .<ThrowingCallable>of(() -> this.api.store(text, whole), () -> this.api.reply(text, whole),
                     () -> this.api.takeObject(number), () -> this.api.takeNumber(number),
-                    () -> this.api.takeAll(List.of(number)), () -> encode(number),
+                    () -> this.api.takeAll(List.of(number)), () -> this.api.takeObject(Map.of("a", List.of(number))), () -> encode(number),
                     () -> new ArgsJson(ValueJson.PLAIN).encode(number, ResolvableType.forClass(Object.class)),
                     () -> ValueJson.PLAIN.write(new Values(Map.of("a", number)), Object.class),
                     () -> new ArgsJson(ValueJson.PLAIN).encode(new Values(Map.of("a", number)),
@@ -67,6 +68,21 @@ class UntypedNumbersTest {
     void receiverOfTellMayDeclareTheType(Number number) {
         for (Object message : List.of(number, List.of(number), new Box<>(number))) {
             assertThat(ValueJson.PLAIN.write(message, Object.class)).contains(number.toString());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("numbers")
+    void askRejectsABigNumberUnlessItsReaderDeclaresTheType(Number number) {
+        try (ChildTestKit untyped = ChildTestKit.entity(Untyped.class, "1").start();
+                ChildTestKit typed = ChildTestKit.entity(Typed.class, "1").start()) {
+            Stream
+                .<ThrowingCallable>of(() -> untyped.ask(number, String.class),
+                        () -> untyped.ask(List.of(Map.of("a", number)), String.class),
+                        () -> typed.ask(number, Object.class), () -> typed.ask(number, Number.class))
+                .forEach((path) -> assertThatThrownBy(path).hasMessageContaining("Declare its actual type"));
+            assertThat(typed.ask(number, BigDecimal.class)).isEqualTo(new BigDecimal(number.toString()));
+            assertThat(untyped.ask(19.99, String.class)).isEqualTo("Double");
         }
     }
 
@@ -90,6 +106,26 @@ class UntypedNumbersTest {
     }
 
     record Box<T>(T content) {
+    }
+
+    @HubEntity("untyped")
+    record Untyped() implements MessageReceiver<Object> {
+
+        @Override
+        public Object receive(Object message) {
+            return message.getClass().getSimpleName();
+        }
+
+    }
+
+    @HubEntity("typed")
+    record Typed() implements MessageReceiver<BigDecimal> {
+
+        @Override
+        public Object receive(BigDecimal message) {
+            return message;
+        }
+
     }
 
     interface Api {
