@@ -40,6 +40,7 @@ import io.processhub.internal.mailbox.GuardedObserver;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
+import io.processhub.internal.protocol.BusyChild;
 import io.processhub.internal.protocol.ChildHistory;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -556,6 +557,11 @@ public final class LocalHub implements Hub {
     public Map<MemberId, List<ChildHistory>> histories(List<ChildKey> keys, int maxFailures) {
         List<Member> queried = (isAlive() && !keys.isEmpty()) ? members() : List.of();
         return this.run.hosting().entityRequests().directory().histories(queried, keys, maxFailures);
+    }
+
+    /** Query this and some other members for their busiest children. This method blocks. */
+    public Map<MemberId, List<BusyChild>> busiest(List<Member> queried) {
+        return this.run.hosting().entityRequests().directory().busiest(queried);
     }
 
     /**

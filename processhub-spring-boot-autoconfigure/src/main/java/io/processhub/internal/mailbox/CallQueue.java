@@ -166,6 +166,10 @@ final class CallQueue {
         return this.ids.contains(id);
     }
 
+    int size() {
+        return this.entries.size();
+    }
+
     boolean isEmpty() {
         return this.entries.isEmpty();
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildStateException;
 import io.processhub.internal.chain.CodeOwner;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.protocol.LazyCollections;
 import io.processhub.internal.runtime.BackgroundScope;
 import io.processhub.internal.runtime.Threads;
@@ -85,11 +86,17 @@ public final class Callee {
         CodeOwner child = new CodeOwner(work.key(), this.owner.gate().child().child().type(), identity.monitor(),
                 identity, this.owner.transactionOwner(), this.owner.context());
         identity.swapWork(piece.handle());
-        switch (work) {
-            case IncomingCall call -> new CallExecution(call, this, child, piece).run();
-            case MessageAttempt attempt -> new MessageExecution(attempt, this, child, piece).run();
-            case Callback callback -> new CallbackExecution(callback, this, child, piece).run();
-            case LocalTask task -> new TaskExecution(task, this, child, piece).run();
+        MailboxExecution execution = switch (work) {
+            case IncomingCall call -> new CallExecution(call, this, child, piece);
+            case MessageAttempt attempt -> new MessageExecution(attempt, this, child, piece);
+            case Callback callback -> new CallbackExecution(callback, this, child, piece);
+            case LocalTask task -> new TaskExecution(task, this, child, piece);
+        };
+        if (work.kind() == Kind.HUB_COMMAND || work.kind() == Kind.PASSIVATION) {
+            execution.run();
+        }
+        else {
+            identity.monitor().busy().measure(this.mailbox, execution::run);
         }
     }
 

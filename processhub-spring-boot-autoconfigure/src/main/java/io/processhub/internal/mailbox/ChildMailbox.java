@@ -12,7 +12,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 import io.processhub.ChildCallException.Reason;
+import io.processhub.ChildKey;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.monitor.BusyChildren;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
 import io.processhub.internal.protocol.LazyCollections;
@@ -32,7 +34,7 @@ import org.slf4j.Logger;
  * <p>
  * This class is thread-safe, and holds no lock while it invokes a callback.
  */
-public final class ChildMailbox implements ExecutionMonitor.Backlog {
+public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildren.Mailbox {
 
     private static final Logger log = EscapingLogger.of(ChildMailbox.class);
 
@@ -166,6 +168,16 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             this.monitored = true;
             this.main.monitor().backlogs().add(this);
         }
+    }
+
+    @Override
+    public ChildKey key() {
+        return this.main.key();
+    }
+
+    @Override
+    public synchronized int queued() {
+        return this.waiting.size();
     }
 
     /** Drop the calls whose callers have timed out. */
@@ -477,6 +489,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             opened.failPendingReplies();
         }
         this.owner.work().abandon(this.main.key());
+        this.main.monitor().busy().remove(this);
     }
 
     private synchronized @Nullable Callee opened() {

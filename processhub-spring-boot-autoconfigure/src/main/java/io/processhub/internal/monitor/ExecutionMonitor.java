@@ -61,6 +61,8 @@ public final class ExecutionMonitor {
 
     private final RepeatedFailures failures = new RepeatedFailures();
 
+    private final BusyChildren busy = new BusyChildren();
+
     public ExecutionMonitor(ExecutionSettings settings) {
         this.settings = settings;
     }
@@ -71,6 +73,10 @@ public final class ExecutionMonitor {
 
     public RepeatedFailures failures() {
         return this.failures;
+    }
+
+    public BusyChildren busy() {
+        return this.busy;
     }
 
     /** Return the counter of the bytes that are queued in all mailboxes. */
@@ -166,6 +172,7 @@ public final class ExecutionMonitor {
         this.deadlines.forEach(Deadline::check);
         reportBlocked();
         this.failures.logDue();
+        this.busy.advance();
     }
 
     private void reportBlocked() {

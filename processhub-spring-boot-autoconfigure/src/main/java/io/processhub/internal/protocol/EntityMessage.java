@@ -74,6 +74,12 @@ public sealed interface EntityMessage extends Message {
     record Histories(long request, List<ChildHistory> histories) implements EntityMessage {
     }
 
+    record ListBusiest(String replyTo, long request) implements EntityMessage {
+    }
+
+    record Busiest(long request, List<BusyChild> children) implements EntityMessage {
+    }
+
     /**
      * The move that brought a range to its holder.
      *

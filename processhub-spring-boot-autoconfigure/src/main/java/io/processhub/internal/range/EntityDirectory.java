@@ -27,6 +27,7 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.protocol.BusyChild;
 import io.processhub.internal.protocol.ChildHistory;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.EntityRanges;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds, lists, stops and restarts the entities within ranges, by requests to the members
- * that run them. Also collects the histories of children from the members. Thread-safe.
+ * that run them. Also collects the histories and the busiest children from the members. Thread-safe.
  */
 public final class EntityDirectory {
 
@@ -54,7 +55,7 @@ public final class EntityDirectory {
     public static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10).plus(ChildSpec.DEFAULT_SHUTDOWN);
 
     /** Together with a lookup, this must fit into the timeout of the dashboard. */
-    private static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Executor THREADS = Threads.virtual("processhub-entities")::start;
 
@@ -77,6 +78,8 @@ public final class EntityDirectory {
     private final MemberRequests<EntityMessage.EntityRecords> lookups = new MemberRequests<>();
 
     private final MemberRequests<List<ChildHistory>> histories = new MemberRequests<>();
+
+    private final MemberRequests<List<BusyChild>> busiest = new MemberRequests<>();
 
     public EntityDirectory(RangeRules rules, SortedRecords records, LocalRanges ranges, ChildThreads threads,
             EntityEvents events, Cluster cluster) {
@@ -180,15 +183,31 @@ public final class EntityDirectory {
      * returns nothing for a member that does not respond.
      */
     public Map<MemberId, List<ChildHistory>> histories(List<Member> members, List<ChildKey> keys, int maxFailures) {
-        Map<MemberId, List<ChildHistory>> found = new ConcurrentHashMap<>();
+        Map<MemberId, List<ChildHistory>> found = askOthers(members, this.histories,
+                (node, number) -> new EntityMessage.ListHistories(node, number, keys, maxFailures));
         found.put(this.rules.self(), this.threads.histories(keys, maxFailures));
+        return found;
+    }
+
+    /** Like {@link #histories}, but return the busiest children of each member. */
+    public Map<MemberId, List<BusyChild>> busiest(List<Member> members) {
+        Map<MemberId, List<BusyChild>> found = askOthers(members, this.busiest, EntityMessage.ListBusiest::new);
+        found.put(this.rules.self(), localBusiest());
+        return found;
+    }
+
+    private List<BusyChild> localBusiest() {
+        return this.threads.monitor().busy().busiest(this.rules.self());
+    }
+
+    private <R> Map<MemberId, List<R>> askOthers(List<Member> members, MemberRequests<List<R>> requests,
+            BiFunction<String, Long, Message> remote) {
+        Map<MemberId, List<R>> found = new ConcurrentHashMap<>();
         CompletableFuture
             .allOf(members.stream()
                 .map(Member::id)
                 .filter((member) -> !member.equals(this.rules.self()))
-                .map((member) -> exchange(this.histories, member,
-                        (node, number) -> new EntityMessage.ListHistories(node, number, keys, maxFailures),
-                        HISTORY_TIMEOUT, List.of())
+                .map((member) -> exchange(requests, member, remote, REPORT_TIMEOUT, List.of())
                     .thenAccept((response) -> found.put(member, response)))
                 .toArray(CompletableFuture[]::new))
             .handle((_, _) -> true)
@@ -230,6 +249,9 @@ public final class EntityDirectory {
                 .execute(() -> this.cluster.send(request.replyTo(), new EntityMessage.Histories(request.request(),
                         this.threads.histories(request.keys(), request.maxFailures()))));
             case EntityMessage.Histories response -> this.histories.receive(response.request(), response.histories());
+            case EntityMessage.ListBusiest request -> THREADS.execute(
+                    () -> this.cluster.send(request.replyTo(), new EntityMessage.Busiest(request.request(), localBusiest())));
+            case EntityMessage.Busiest response -> this.busiest.receive(response.request(), response.children());
         }
     }
 
