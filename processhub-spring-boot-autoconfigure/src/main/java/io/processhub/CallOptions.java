@@ -3,6 +3,7 @@ package io.processhub;
 import java.time.Duration;
 import java.util.Objects;
 
+import io.processhub.internal.Values;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,6 +3,8 @@ package io.processhub;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.processhub.internal.Values;
+
 /**
  * A hypothetical change to the members of a hub. Pass it to
  * {@link ProcessHubOperations#plan} to find out which children would move.
@@ -128,9 +130,7 @@ public sealed interface Change {
 
     private static void require(String name, MemberId id, List<Member> members) {
         List<MemberId> known = members.stream().map(Member::id).toList();
-        if (!known.contains(id)) {
-            throw new IllegalArgumentException(name + ": " + id + " (expected: one of " + known + ")");
-        }
+        Values.check(known.contains(id), name, id, "one of " + known);
     }
 
 }

@@ -1,5 +1,7 @@
 package io.processhub;
 
+import io.processhub.internal.Values;
+
 /**
  * The ID of a child, which is unique within its hub.
  *

@@ -12,6 +12,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 
+import io.processhub.internal.Values;
 import org.jspecify.annotations.Nullable;
 
 /**

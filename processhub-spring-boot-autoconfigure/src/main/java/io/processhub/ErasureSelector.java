@@ -2,6 +2,7 @@ package io.processhub;
 
 import java.util.Objects;
 
+import io.processhub.internal.Values;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,5 +1,7 @@
 package io.processhub;
 
+import io.processhub.internal.Values;
+
 /**
  * A callback for the hub's events, as an alternative to a Spring event listener. Beans of
  * this type are registered when the application starts. Use {@link HookRegistry#register}
@@ -33,9 +35,7 @@ public record Hook<E extends ProcessHubEvent>(String id, Class<E> event, int pri
      * @throws IllegalArgumentException if the ID is blank
      */
     public Hook {
-        if (id == null || id.isBlank()) {
-            throw new IllegalArgumentException("hook id: " + id + " (expected: text that is not blank)");
-        }
+        Values.check(id != null && !id.isBlank(), "hook id", id, "text that is not blank");
     }
 
     /**

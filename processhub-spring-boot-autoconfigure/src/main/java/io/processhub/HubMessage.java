@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
+import io.processhub.internal.Values;
 import org.jspecify.annotations.Nullable;
 
 /**

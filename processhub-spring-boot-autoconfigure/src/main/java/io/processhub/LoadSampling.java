@@ -2,6 +2,8 @@ package io.processhub;
 
 import java.time.Duration;
 
+import io.processhub.internal.Values;
+
 /**
  * Settings for measuring the load of members. A member's load is the weighted average of
  * its latest samples, in which each sample has {@code decay} times the weight of the next

@@ -3,6 +3,8 @@ package io.processhub;
 import java.util.Map;
 import java.util.Set;
 
+import io.processhub.internal.Values;
+
 /**
  * An application instance that runs the hub, as the other members see it.
  *

@@ -1,5 +1,7 @@
 package io.processhub;
 
+import io.processhub.internal.Values;
+
 /**
  * The boot ID of a member. A new ID is generated each time a hub starts and is never
  * reused, so a restarted member counts as a different member.
@@ -14,9 +16,7 @@ public record MemberId(String value) implements Comparable<MemberId> {
      * @throws IllegalArgumentException if the value is blank
      */
     public MemberId {
-        if (value == null || value.isBlank()) {
-            throw new IllegalArgumentException("member id: " + value + " (expected: text that is not blank)");
-        }
+        Values.check(value != null && !value.isBlank(), "member id", value, "text that is not blank");
     }
 
     /**

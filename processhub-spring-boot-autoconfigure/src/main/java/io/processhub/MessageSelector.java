@@ -1,5 +1,6 @@
 package io.processhub;
 
+import io.processhub.internal.Values;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,6 +3,8 @@ package io.processhub;
 import java.util.List;
 import java.util.Map;
 
+import io.processhub.internal.Values;
+
 /**
  * Constraints on the members that may run a child.
  *

@@ -2,6 +2,8 @@ package io.processhub;
 
 import java.time.Duration;
 
+import io.processhub.internal.Values;
+
 /**
  * Determines what happens when a child ends without having been requested to stop.
  * <p>
@@ -191,10 +193,8 @@ public record RestartPolicy(Mode mode, int maxRestarts, Duration within, Backoff
             if (!max.isZero()) {
                 Values.requirePositive("backoff.max", max);
             }
-            if (initial.isNegative() || initial.compareTo(max) > 0) {
-                throw new IllegalArgumentException(
-                        "backoff.initial: " + initial + " (expected: between 0 and backoff.max, " + max + ")");
-            }
+            Values.check(!initial.isNegative() && initial.compareTo(max) <= 0, "backoff.initial", initial,
+                    "between 0 and backoff.max, " + max);
             Values.check(multiplier >= 1 && multiplier <= 1000, "backoff.multiplier", multiplier, "between 1 and 1000");
             Values.check(jitter >= 0 && jitter <= 1, "backoff.jitter", jitter, "between 0 and 1");
         }

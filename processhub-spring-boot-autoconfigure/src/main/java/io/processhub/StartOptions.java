@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
+import io.processhub.internal.Values;
+
 /**
  * Options for starting children. Begin with {@link #defaults()}. Options are immutable,
  * so methods such as {@link #timeout(Duration)} return a modified copy.

@@ -8,6 +8,7 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
 import io.processhub.RestartPolicy;
 import io.processhub.SynchronizationStrategy;
+import io.processhub.internal.Values;
 import io.processhub.internal.coordination.LeaseSettings;
 import io.processhub.internal.coordination.RecoverySettings;
 import io.processhub.internal.protocol.SharedSettings;
@@ -61,18 +62,12 @@ public record HubSettings(String hubId, DistributionStrategy distribution, Redun
      */
     public HubSettings {
         if (!crashWindow.isZero()) {
-            requirePositive("crash-window", crashWindow);
+            Values.requirePositive("crash-window", crashWindow);
         }
-        requirePositive("sync-interval", synchronization.syncInterval());
-        requirePositive("interval", synchronization.interval());
-        requirePositive("hello-interval", helloInterval);
-        requirePositive("retry-delay", retryDelay);
-    }
-
-    private static void requirePositive(String name, Duration value) {
-        if (!value.isPositive() || value.compareTo(Duration.ofDays(365)) > 0) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: more than 0, at most 365 days)");
-        }
+        Values.requirePositive("sync-interval", synchronization.syncInterval());
+        Values.requirePositive("interval", synchronization.interval());
+        Values.requirePositive("hello-interval", helloInterval);
+        Values.requirePositive("retry-delay", retryDelay);
     }
 
     /**

@@ -11,6 +11,7 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
+import io.processhub.internal.Values;
 import io.processhub.internal.distribution.CachingContext;
 import io.processhub.internal.distribution.ReplicaNumbers;
 
@@ -55,9 +56,7 @@ public final class BoundedLoad implements DistributionStrategy {
      * @throws IllegalArgumentException if a value is out of range
      */
     public BoundedLoad(int virtualNodes, double epsilon) {
-        if (!(epsilon > 0 && epsilon <= 10)) {
-            throw new IllegalArgumentException("epsilon: " + epsilon + " (expected: more than 0, at most 10)");
-        }
+        Values.check(epsilon > 0 && epsilon <= 10, "epsilon", epsilon, "more than 0, at most 10");
         this.rings = new Rings(virtualNodes);
         this.epsilon = epsilon;
     }

@@ -6,6 +6,7 @@ import java.util.Map;
 
 import io.processhub.Member;
 import io.processhub.Placement;
+import io.processhub.internal.Values;
 
 /**
  * Caches one {@link Ring} for each set of labels that children require. Each ring
@@ -25,9 +26,7 @@ final class Rings {
     private volatile CachedRings cache = new CachedRings(List.of(), Map.of());
 
     Rings(int virtualNodes) {
-        if (virtualNodes < 1 || virtualNodes > 10_000) {
-            throw new IllegalArgumentException("virtual-nodes: " + virtualNodes + " (expected: 1 to 10,000)");
-        }
+        Values.check(virtualNodes >= 1 && virtualNodes <= 10_000, "virtual-nodes", virtualNodes, "1 to 10,000");
         this.virtualNodes = virtualNodes;
     }
 

@@ -3,6 +3,8 @@ package io.processhub.hazelcast;
 import java.time.Duration;
 import java.util.List;
 
+import io.processhub.internal.Values;
+
 /**
  * The settings of a Hazelcast member that ProcessHub starts.
  *
@@ -74,19 +76,20 @@ public record HazelcastSettings(String clusterName, String bindAddress, int port
      */
     public HazelcastSettings {
         members = List.copyOf(members);
-        check(!clusterName.isBlank(), "cluster-name", clusterName, "text that is not blank");
-        check(!bindAddress.isBlank(), "bind-address", bindAddress, "an address of this machine");
-        check(port > 0 && port <= 65535, "port", port, "1 to 65535");
-        check(portCount > 0 && port + portCount <= 65536, "port-count", portCount, "1 to " + (65536 - port));
-        check(join != Join.TCP || !members.isEmpty(), "members", members, "at least one address");
-        check(backups >= 1 && backups <= 6, "backups", backups, "1 to 6");
-        check(heartbeatInterval.toSeconds() >= 1 && isWhole(heartbeatInterval), "heartbeat-interval", heartbeatInterval,
-                "whole seconds, at least 1 s");
-        check(heartbeatTimeout.compareTo(heartbeatInterval) > 0 && isWhole(heartbeatTimeout), "heartbeat-timeout",
-                heartbeatTimeout, "whole seconds, more than heartbeat-interval, " + heartbeatInterval);
-        check(mergeInterval.toSeconds() >= 1, "merge-interval", mergeInterval, "at least 1 s");
-        check(callTimeout.toMillis() > 0, "call-timeout", callTimeout, "more than 0");
-        check(shutdownTimeout.toSeconds() >= 1, "shutdown-timeout", shutdownTimeout, "at least 1 s");
+        Values.check(!clusterName.isBlank(), "cluster-name", clusterName, "text that is not blank");
+        Values.check(!bindAddress.isBlank(), "bind-address", bindAddress, "an address of this machine");
+        Values.check(port > 0 && port <= 65535, "port", port, "1 to 65535");
+        Values.check(portCount > 0 && port + portCount <= 65536, "port-count", portCount, "1 to " + (65536 - port));
+        Values.check(join != Join.TCP || !members.isEmpty(), "members", members, "at least one address");
+        Values.check(backups >= 1 && backups <= 6, "backups", backups, "1 to 6");
+        Values.check(heartbeatInterval.toSeconds() >= 1 && isWhole(heartbeatInterval), "heartbeat-interval",
+                heartbeatInterval, "whole seconds, at least 1 s");
+        Values.check(heartbeatTimeout.compareTo(heartbeatInterval) > 0 && isWhole(heartbeatTimeout),
+                "heartbeat-timeout", heartbeatTimeout,
+                "whole seconds, more than heartbeat-interval, " + heartbeatInterval);
+        Values.check(mergeInterval.toSeconds() >= 1, "merge-interval", mergeInterval, "at least 1 s");
+        Values.check(callTimeout.toMillis() > 0, "call-timeout", callTimeout, "more than 0");
+        Values.check(shutdownTimeout.toSeconds() >= 1, "shutdown-timeout", shutdownTimeout, "at least 1 s");
     }
 
     /**
@@ -101,12 +104,6 @@ public record HazelcastSettings(String clusterName, String bindAddress, int port
     /** Return whether the duration is in whole seconds, as Hazelcast requires. */
     private static boolean isWhole(Duration duration) {
         return duration.toNanosPart() == 0 && duration.toSeconds() <= Integer.MAX_VALUE;
-    }
-
-    private static void check(boolean valid, String name, Object value, String expected) {
-        if (!valid) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: " + expected + ")");
-        }
     }
 
     /**

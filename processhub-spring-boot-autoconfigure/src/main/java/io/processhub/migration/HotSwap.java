@@ -3,6 +3,7 @@ package io.processhub.migration;
 import java.time.Duration;
 
 import io.processhub.MigrationStrategy;
+import io.processhub.internal.Values;
 import io.processhub.internal.migration.MoveBatches;
 
 /**
@@ -31,8 +32,8 @@ public record HotSwap(Duration retention, boolean handsOver, Duration timeout, D
      * maxConcurrentMoves} is not positive, or {@code maxDeferTime} is negative
      */
     public HotSwap {
-        positive("retention", retention);
-        positive("child-migration-timeout", timeout);
+        Values.check(retention.isPositive(), "retention", retention, "more than 0");
+        Values.check(timeout.isPositive(), "child-migration-timeout", timeout, "more than 0");
         checkLimits(maxDeferTime, maxConcurrentMoves);
     }
 
@@ -47,19 +48,8 @@ public record HotSwap(Duration retention, boolean handsOver, Duration timeout, D
     }
 
     static void checkLimits(Duration maxDeferTime, int maxConcurrentMoves) {
-        if (maxDeferTime.isNegative()) {
-            throw new IllegalArgumentException("max-defer-time: " + maxDeferTime + " (expected: 0 or more)");
-        }
-        if (maxConcurrentMoves < 1) {
-            throw new IllegalArgumentException(
-                    "max-concurrent-moves: " + maxConcurrentMoves + " (expected: 1 or more)");
-        }
-    }
-
-    private static void positive(String name, Duration value) {
-        if (!value.isPositive()) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: more than 0)");
-        }
+        Values.check(!maxDeferTime.isNegative(), "max-defer-time", maxDeferTime, "0 or more");
+        Values.check(maxConcurrentMoves >= 1, "max-concurrent-moves", maxConcurrentMoves, "1 or more");
     }
 
     @Override

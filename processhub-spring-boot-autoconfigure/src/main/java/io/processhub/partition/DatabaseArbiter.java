@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.Values;
 
 /**
  * {@link PartitionToleranceStrategy} that uses a database as arbiter. The database holds
@@ -70,9 +71,8 @@ public record DatabaseArbiter(Duration outage) implements PartitionToleranceStra
      * @throws IllegalArgumentException if {@code outage} is out of range
      */
     public DatabaseArbiter {
-        if (outage.compareTo(MIN_OUTAGE) < 0 || outage.compareTo(MAX_OUTAGE) > 0) {
-            throw new IllegalArgumentException("outage: " + outage + " (expected: 10 s to 1 day)");
-        }
+        Values.check(outage.compareTo(MIN_OUTAGE) >= 0 && outage.compareTo(MAX_OUTAGE) <= 0, "outage", outage,
+                "10 s to 1 day");
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.Values;
 
 /**
  * {@link PartitionToleranceStrategy} that requires a percentage of the members to be
@@ -28,23 +29,14 @@ import io.processhub.PartitionToleranceStrategy;
  */
 public record DynamicQuorum(int percent, Duration threshold) implements PartitionToleranceStrategy {
 
-    private static final Duration MAX_THRESHOLD = Duration.ofDays(365);
-
     /**
      * Create a strategy with the given settings.
      * @throws IllegalArgumentException if {@code percent} is out of range, or {@code
      * threshold} is not positive or exceeds 365 days
      */
     public DynamicQuorum {
-        check(percent >= 1 && percent <= 100, "quorum-size", percent, "1 to 100 percent");
-        check(threshold.isPositive() && threshold.compareTo(MAX_THRESHOLD) <= 0, "threshold-time", threshold,
-                "more than 0, at most 365 days");
-    }
-
-    private static void check(boolean valid, String name, Object value, String expected) {
-        if (!valid) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: " + expected + ")");
-        }
+        Values.check(percent >= 1 && percent <= 100, "quorum-size", percent, "1 to 100 percent");
+        Values.requirePositive("threshold-time", threshold);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.processhub.partition;
 
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.Values;
 
 /**
  * {@link PartitionToleranceStrategy} that requires more than half of the cluster size to
@@ -29,10 +30,7 @@ public record MajorityQuorum(int initialClusterSize, boolean trackMaxSize) imple
      * @throws IllegalArgumentException if {@code initialClusterSize} is less than 1
      */
     public MajorityQuorum {
-        if (initialClusterSize < 1) {
-            throw new IllegalArgumentException(
-                    "initial-cluster-size: " + initialClusterSize + " (expected: 1 or more)");
-        }
+        Values.check(initialClusterSize >= 1, "initial-cluster-size", initialClusterSize, "1 or more");
     }
 
     @Override

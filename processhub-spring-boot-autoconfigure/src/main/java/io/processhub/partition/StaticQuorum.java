@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.Values;
 
 /**
  * {@link PartitionToleranceStrategy} that requires a fixed number of members to be
@@ -34,9 +35,7 @@ public record StaticQuorum(int size, boolean startupConfirm) implements Partitio
      * @throws IllegalArgumentException if {@code size} is less than 1
      */
     public StaticQuorum {
-        if (size < 1) {
-            throw new IllegalArgumentException("quorum-size: " + size + " (expected: 1 or more)");
-        }
+        Values.check(size >= 1, "quorum-size", size, "1 or more");
     }
 
     @Override

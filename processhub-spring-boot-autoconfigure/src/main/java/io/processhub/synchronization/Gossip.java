@@ -7,6 +7,7 @@ import java.util.SequencedSet;
 
 import io.processhub.Member;
 import io.processhub.SynchronizationStrategy;
+import io.processhub.internal.Values;
 
 /**
  * {@link SynchronizationStrategy} that spreads registry changes by gossip. In each round,
@@ -54,11 +55,9 @@ public record Gossip(int recipients, boolean restrictedInit, Duration interval,
      * interval is not positive or exceeds 365 days
      */
     public Gossip {
-        if (recipients < 1) {
-            throw new IllegalArgumentException("recipients: " + recipients + " (expected: 1 or more)");
-        }
-        PubSub.requirePositive("interval", interval);
-        PubSub.requirePositive("sync-interval", syncInterval);
+        Values.check(recipients >= 1, "recipients", recipients, "1 or more");
+        Values.requirePositive("interval", interval);
+        Values.requirePositive("sync-interval", syncInterval);
     }
 
     /** Create a strategy with the default settings. */

@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.processhub.Member;
 import io.processhub.SynchronizationStrategy;
+import io.processhub.internal.Values;
 
 /**
  * {@link SynchronizationStrategy} that sends each registry change directly to all
@@ -23,13 +24,7 @@ public record PubSub(Duration syncInterval) implements SynchronizationStrategy {
      * days
      */
     public PubSub {
-        requirePositive("sync-interval", syncInterval);
-    }
-
-    static void requirePositive(String name, Duration value) {
-        if (!value.isPositive() || value.compareTo(Duration.ofDays(365)) > 0) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: more than 0, at most 365 days)");
-        }
+        Values.requirePositive("sync-interval", syncInterval);
     }
 
     /** Create a strategy with the default interval. */

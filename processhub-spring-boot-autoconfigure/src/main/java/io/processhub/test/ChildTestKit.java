@@ -35,6 +35,7 @@ import io.processhub.HubProcess;
 import io.processhub.MessageIncidentEvent;
 import io.processhub.ProcessHubOperations;
 import io.processhub.Role;
+import io.processhub.internal.Values;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.message.MessageEncoder;
 import io.processhub.internal.protocol.EntityKeys;
@@ -305,10 +306,8 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     private static void requireNoRun(Class<?> type) {
-        if (ChildProcess.class.isAssignableFrom(type)) {
-            throw new IllegalArgumentException(
-                    "type: " + type.getName() + " (expected: a class that does not implement ChildProcess)");
-        }
+        Values.check(!ChildProcess.class.isAssignableFrom(type), "type", type.getName(),
+                "a class that does not implement ChildProcess");
     }
 
     /**
@@ -325,9 +324,7 @@ public final class ChildTestKit implements AutoCloseable {
     public ChildTestKit idleTimeout(Duration idleTimeout) {
         requireNew();
         requireEntity();
-        if (!idleTimeout.isPositive()) {
-            throw new IllegalArgumentException("idleTimeout: " + idleTimeout + " (expected: more than 0)");
-        }
+        Values.check(idleTimeout.isPositive(), "idleTimeout", idleTimeout, "more than 0");
         this.idleTimeout = idleTimeout;
         return this;
     }
@@ -534,9 +531,7 @@ public final class ChildTestKit implements AutoCloseable {
      * @throws AssertionError if the child neither sleeps nor ends within 30 seconds
      */
     public void timePasses(Duration duration) {
-        if (duration.isNegative()) {
-            throw new IllegalArgumentException("duration: " + duration + " (expected: not negative)");
-        }
+        Values.check(!duration.isNegative(), "duration", duration, "not negative");
         StandaloneChildRunner started = running();
         boolean resting = await(() -> pass(started, duration));
         if (!resting) {

@@ -20,6 +20,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Member;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.Values;
 import io.processhub.internal.autoconfigure.DerivedDefaults;
 import io.processhub.internal.autoconfigure.DisposableDatabase;
 import io.processhub.internal.autoconfigure.TestRows;
@@ -154,9 +155,7 @@ public final class ClusterTestKit implements AutoCloseable {
      * have more than five members
      */
     public ClusterTestKit start(int members) {
-        if (members < 0) {
-            throw new IllegalArgumentException("members: " + members + " (expected: from 0 to " + MAX_MEMBERS + ")");
-        }
+        Values.check(members >= 0, "members", members, "from 0 to " + MAX_MEMBERS);
         requireRoom(members);
         try {
             for (int i = 0; i < members; i++) {
@@ -224,10 +223,8 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     private void requireRoom(int more) {
-        if (this.members.size() + more > MAX_MEMBERS) {
-            throw new IllegalArgumentException(
-                    "members: " + (this.members.size() + more) + " (expected: at most " + MAX_MEMBERS + ")");
-        }
+        Values.check(this.members.size() + more <= MAX_MEMBERS, "members", this.members.size() + more,
+                "at most " + MAX_MEMBERS);
     }
 
     private void prepare(ConfigurableApplicationContext context, CuttableNetwork network, Set<String> ownProperties) {
@@ -302,10 +299,8 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     private void requireRunning(TestMember member) {
-        if (!this.members.contains(member)) {
-            throw new IllegalArgumentException(
-                    "member: " + member + " (expected: a running member of this cluster: " + this.members + ")");
-        }
+        Values.check(this.members.contains(member), "member", member,
+                "a running member of this cluster: " + this.members);
     }
 
     private static void end(List<TestMember> members) {
@@ -346,9 +341,7 @@ public final class ClusterTestKit implements AutoCloseable {
         List<TestMember> one = List.of(side);
         one.forEach(this::requireRunning);
         List<TestMember> other = this.members.stream().filter((member) -> !one.contains(member)).toList();
-        if (one.isEmpty() || other.isEmpty()) {
-            throw new IllegalArgumentException("side: " + one + " (expected: some of the members, but not all)");
-        }
+        Values.check(!one.isEmpty() && !other.isEmpty(), "side", one, "some of the members, but not all");
         one.forEach((member) -> member.network().cut(ports(other)));
         other.forEach((member) -> member.network().cut(ports(one)));
         awaitMembers(one);
@@ -485,10 +478,8 @@ public final class ClusterTestKit implements AutoCloseable {
             .flatMap((member) -> member.entityTypes(type).stream())
             .distinct()
             .toList();
-        if (names.size() != 1) {
-            throw new IllegalArgumentException("type: " + type.getName()
-                    + " (expected: the class or interface of exactly one entity type, but it matches " + names + ")");
-        }
+        Values.check(names.size() == 1, "type", type.getName(),
+                "the class or interface of exactly one entity type, but it matches " + names);
         return EntityKeys.of(names.getFirst(), id).value();
     }
 

@@ -9,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.processhub.internal.Values;
 import io.processhub.internal.time.Time;
 
 /**
@@ -46,9 +47,7 @@ public final class TestClock extends Clock {
      * @throws IllegalArgumentException if the duration is negative
      */
     public void advance(Duration duration) {
-        if (duration.isNegative()) {
-            throw new IllegalArgumentException("duration: " + duration + " (expected: not negative)");
-        }
+        Values.check(!duration.isNegative(), "duration", duration, "not negative");
         this.now.updateAndGet((time) -> time.plus(duration));
     }
 

@@ -18,6 +18,7 @@ import io.processhub.Handover;
 import io.processhub.MemberId;
 import io.processhub.ReceivedMessage;
 import io.processhub.Role;
+import io.processhub.internal.Values;
 import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.mailbox.Callbacks;
 import io.processhub.internal.mailbox.ChildIdentity;
@@ -229,9 +230,8 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     @Override
     public void setAlarm(Instant time) {
-        if (time.isBefore(Instant.EPOCH) || time.isAfter(LATEST_ALARM)) {
-            throw new IllegalArgumentException("alarm: " + time + " (expected: a time from 1970 to 9999)");
-        }
+        Values.check(!time.isBefore(Instant.EPOCH) && !time.isAfter(LATEST_ALARM), "alarm", time,
+                "a time from 1970 to 9999");
         changeAlarm(time);
     }
 

@@ -2,6 +2,7 @@ package io.processhub.internal.coordination;
 
 import java.time.Duration;
 
+import io.processhub.internal.Values;
 import io.processhub.internal.quorum.LeaseTimes;
 
 /**
@@ -33,12 +34,9 @@ public record LeaseSettings(Duration duration, boolean trustConnectionRefused, D
      * @throws IllegalArgumentException if a duration is out of range
      */
     public LeaseSettings {
-        if (duration.compareTo(MIN_DURATION) < 0 || duration.compareTo(LeaseTimes.MAX_DURATION) > 0) {
-            throw new IllegalArgumentException("lease-duration: " + duration + " (expected: 200 ms to 1 min)");
-        }
-        if (!removalTimeout.isPositive()) {
-            throw new IllegalArgumentException("removal-timeout: " + removalTimeout + " (expected: more than 0)");
-        }
+        Values.check(duration.compareTo(MIN_DURATION) >= 0 && duration.compareTo(LeaseTimes.MAX_DURATION) <= 0,
+                "lease-duration", duration, "200 ms to 1 min");
+        Values.check(removalTimeout.isPositive(), "removal-timeout", removalTimeout, "more than 0");
     }
 
     /**

@@ -2,6 +2,8 @@ package io.processhub.internal.coordination;
 
 import java.time.Duration;
 
+import io.processhub.internal.Values;
+
 /**
  * Settings for restoring children from the durable store after all members have been
  * down.
@@ -26,12 +28,9 @@ public record RecoverySettings(Duration settle, int rate) {
      * @throws IllegalArgumentException if a value is out of range
      */
     public RecoverySettings {
-        if (settle.isNegative() || settle.compareTo(MAX_SETTLE) > 0) {
-            throw new IllegalArgumentException("cluster-settle: " + settle + " (expected: 0 to 1 hour)");
-        }
-        if (rate < 1 || rate > MAX_RATE) {
-            throw new IllegalArgumentException("recovery-rate: " + rate + " (expected: 1 to " + MAX_RATE + ")");
-        }
+        Values.check(!settle.isNegative() && settle.compareTo(MAX_SETTLE) <= 0, "cluster-settle", settle,
+                "0 to 1 hour");
+        Values.check(rate >= 1 && rate <= MAX_RATE, "recovery-rate", rate, "1 to " + MAX_RATE);
     }
 
 }

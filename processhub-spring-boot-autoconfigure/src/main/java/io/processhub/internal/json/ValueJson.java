@@ -24,6 +24,7 @@ import java.util.function.UnaryOperator;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import io.processhub.internal.Values;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -162,9 +163,7 @@ public final class ValueJson {
      * @param maxSize the limit in bytes, from 1 byte to 1 GB
      */
     public ValueJson withMaxSize(int maxSize) {
-        if (maxSize < 1 || maxSize > MAX_SIZE_LIMIT) {
-            throw new IllegalArgumentException("max-message-size: " + maxSize + "B (expected: 1B to 1GB)");
-        }
+        Values.check(maxSize >= 1 && maxSize <= MAX_SIZE_LIMIT, "max-message-size", maxSize + "B", "1B to 1GB");
         return new ValueJson(this, maxSize);
     }
 

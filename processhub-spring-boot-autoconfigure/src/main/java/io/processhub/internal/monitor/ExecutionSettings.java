@@ -3,6 +3,7 @@ package io.processhub.internal.monitor;
 import java.time.Duration;
 import java.util.List;
 
+import io.processhub.internal.Values;
 import io.processhub.internal.runtime.ConnectionPressure;
 
 /**
@@ -44,15 +45,10 @@ public record ExecutionSettings(long maxQueuedBytes, long maxQueuedBytesPerChild
     }
 
     public ExecutionSettings {
-        requirePositive("max-queued-size", maxQueuedBytes, maxQueuedBytes + "B");
-        requirePositive("max-queued-size-per-child", maxQueuedBytesPerChild, maxQueuedBytesPerChild + "B");
-        requirePositive("blocked-after", blockedAfter.toMillis(), blockedAfter);
-    }
-
-    private static void requirePositive(String name, long value, Object shown) {
-        if (value <= 0) {
-            throw new IllegalArgumentException(name + ": " + shown + " (expected: more than 0)");
-        }
+        Values.check(maxQueuedBytes > 0, "max-queued-size", maxQueuedBytes + "B", "more than 0");
+        Values.check(maxQueuedBytesPerChild > 0, "max-queued-size-per-child", maxQueuedBytesPerChild + "B",
+                "more than 0");
+        Values.check(blockedAfter.toMillis() > 0, "blocked-after", blockedAfter, "more than 0");
     }
 
     public ExecutionSettings observing(List<ConnectionPressure> pools) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.Values;
 
 /**
  * The database strategy with a shorter timeout for a voter that is alone, so that a
@@ -15,10 +16,8 @@ import io.processhub.PartitionToleranceStrategy;
 public record LoneVoterArbiter(Duration outage, Duration loneOutage) implements PartitionToleranceStrategy {
 
     public LoneVoterArbiter {
-        if (!loneOutage.isPositive() || loneOutage.compareTo(outage) > 0) {
-            throw new IllegalArgumentException(
-                    "lone-outage: " + loneOutage + " (expected: more than 0, at most the outage of " + outage + ")");
-        }
+        Values.check(loneOutage.isPositive() && loneOutage.compareTo(outage) <= 0, "lone-outage", loneOutage,
+                "more than 0, at most the outage of " + outage);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.processhub.internal.source;
 import java.time.Duration;
 import java.time.InstantSource;
 
+import io.processhub.internal.Values;
 import io.processhub.internal.time.Time;
 
 /**
@@ -25,18 +26,10 @@ public record SourceSettings(Duration interval, double maxStoppedShare, boolean 
             Duration.ofSeconds(30), Duration.ofDays(7), Time.WALL);
 
     public SourceSettings {
-        if (!interval.isPositive() || interval.compareTo(Duration.ofDays(365)) > 0) {
-            throw new IllegalArgumentException("interval: " + interval + " (expected: more than 0, at most 365 days)");
-        }
-        if (!timeout.isPositive() || timeout.compareTo(Duration.ofDays(365)) > 0) {
-            throw new IllegalArgumentException("timeout: " + timeout + " (expected: more than 0, at most 365 days)");
-        }
-        if (keepRemoved.isNegative()) {
-            throw new IllegalArgumentException("keep-removed: " + keepRemoved + " (expected: 0 or more)");
-        }
-        if (!(maxStoppedShare >= 0 && maxStoppedShare <= 1)) {
-            throw new IllegalArgumentException("max-stopped-share: " + maxStoppedShare + " (expected: 0 to 1)");
-        }
+        Values.requirePositive("interval", interval);
+        Values.requirePositive("timeout", timeout);
+        Values.check(!keepRemoved.isNegative(), "keep-removed", keepRemoved, "0 or more");
+        Values.check(maxStoppedShare >= 0 && maxStoppedShare <= 1, "max-stopped-share", maxStoppedShare, "0 to 1");
     }
 
     /**

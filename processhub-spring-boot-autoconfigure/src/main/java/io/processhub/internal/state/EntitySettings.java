@@ -3,6 +3,7 @@ package io.processhub.internal.state;
 import java.time.Duration;
 import java.time.InstantSource;
 
+import io.processhub.internal.Values;
 import io.processhub.internal.time.Time;
 
 /**
@@ -23,20 +24,11 @@ public record EntitySettings(InstantSource clock, int maxActive, Duration saveTi
             Runtime.getRuntime().maxMemory() / 2, Duration.ZERO);
 
     public EntitySettings {
-        if (maxActive < 1) {
-            throw new IllegalArgumentException("max-active-entities: " + maxActive + " (expected: 1 or more)");
-        }
-        if (maxMemory < 1 << 20) {
-            throw new IllegalArgumentException("max-state-memory: " + maxMemory + "B (expected: 1MB or more)");
-        }
-        if (maxConcurrentAlarms < 1) {
-            throw new IllegalArgumentException(
-                    "max-concurrent-alarms: " + maxConcurrentAlarms + " (expected: 1 or more)");
-        }
-        if (!saveTimeout.isPositive() || saveTimeout.compareTo(Duration.ofHours(1)) > 0) {
-            throw new IllegalArgumentException(
-                    "save-timeout: " + saveTimeout + " (expected: more than 0, at most 1 hour)");
-        }
+        Values.check(maxActive >= 1, "max-active-entities", maxActive, "1 or more");
+        Values.check(maxMemory >= 1 << 20, "max-state-memory", maxMemory + "B", "1MB or more");
+        Values.check(maxConcurrentAlarms >= 1, "max-concurrent-alarms", maxConcurrentAlarms, "1 or more");
+        Values.check(saveTimeout.isPositive() && saveTimeout.compareTo(Duration.ofHours(1)) <= 0, "save-timeout",
+                saveTimeout, "more than 0, at most 1 hour");
     }
 
     public EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout) {

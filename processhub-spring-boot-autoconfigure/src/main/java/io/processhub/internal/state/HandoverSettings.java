@@ -2,6 +2,8 @@ package io.processhub.internal.state;
 
 import java.time.Duration;
 
+import io.processhub.internal.Values;
+
 /**
  * Settings for handing over a child's state when the child moves.
  *
@@ -26,9 +28,7 @@ public record HandoverSettings(Duration dataWait, OnFailure onFailure) {
     }
 
     public HandoverSettings {
-        if (!dataWait.isPositive()) {
-            throw new IllegalArgumentException("handover-data-wait: " + dataWait + " (expected: more than 0)");
-        }
+        Values.check(dataWait.isPositive(), "handover-data-wait", dataWait, "more than 0");
     }
 
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import io.processhub.internal.Values;
 import io.processhub.internal.protocol.LimitMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -23,15 +24,9 @@ public record MessageSettings(long maxSize, int maxBacklog, int maxAttempts, Lis
     public static final MessageSettings DEFAULT = new MessageSettings(64 * 1024, 100_000, 20, List.of());
 
     public MessageSettings {
-        if (maxSize < 1 || maxSize > 1 << 20) {
-            throw new IllegalArgumentException("max-size: " + maxSize + "B (expected: 1B to 1MB)");
-        }
-        if (maxBacklog < 1) {
-            throw new IllegalArgumentException("max-backlog: " + maxBacklog + " (expected: 1 or more)");
-        }
-        if (maxAttempts < 1) {
-            throw new IllegalArgumentException("max-attempts: " + maxAttempts + " (expected: 1 or more)");
-        }
+        Values.check(maxSize >= 1 && maxSize <= 1 << 20, "max-size", maxSize + "B", "1B to 1MB");
+        Values.check(maxBacklog >= 1, "max-backlog", maxBacklog, "1 or more");
+        Values.check(maxAttempts >= 1, "max-attempts", maxAttempts, "1 or more");
         requireOnePerType(receivers, ReceiverSettings::isLimited, "limits");
         requireOnePerType(receivers, (receiver) -> receiver.retries() != null, "retries");
         requireOnePerType(receivers, (receiver) -> receiver.timeout() != null, "a timeout");

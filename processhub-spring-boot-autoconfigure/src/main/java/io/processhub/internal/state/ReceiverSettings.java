@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
+import io.processhub.internal.Values;
 import io.processhub.internal.protocol.Allowance;
 import io.processhub.internal.time.Backoff;
 import org.jspecify.annotations.Nullable;
@@ -48,17 +49,13 @@ public record ReceiverSettings(String name, List<String> types, Allowance total,
         public static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
 
         public Retries {
-            if (maxAttempts < 1) {
-                throw new IllegalArgumentException("max-attempts: " + maxAttempts + " (expected: 1 or more)");
-            }
+            Values.check(maxAttempts >= 1, "max-attempts", maxAttempts, "1 or more");
             requireRange("initial-backoff", initialBackoff, Duration.ofMillis(1), "1ms");
             requireRange("max-backoff", maxBackoff, initialBackoff, "initial-backoff");
         }
 
         private static void requireRange(String name, Duration value, Duration min, String minText) {
-            if (value.compareTo(min) < 0 || value.toDays() > 365) {
-                throw new IllegalArgumentException(name + ": " + value + " (expected: " + minText + " to 365d)");
-            }
+            Values.check(value.compareTo(min) >= 0 && value.toDays() <= 365, name, value, minText + " to 365d");
         }
 
         /**

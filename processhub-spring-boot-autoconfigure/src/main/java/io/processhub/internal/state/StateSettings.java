@@ -1,6 +1,7 @@
 package io.processhub.internal.state;
 
 import io.processhub.StateSerializer;
+import io.processhub.internal.Values;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateStore;
 
@@ -23,9 +24,8 @@ public record StateSettings(HubStores store, StateSerializer serializer, int max
     private static final int MAX_STATE_SIZE_LIMIT = 1 << 30;
 
     public StateSettings {
-        if (maxStateSize < 1 || maxStateSize > MAX_STATE_SIZE_LIMIT) {
-            throw new IllegalArgumentException("max-state-size: " + maxStateSize + "B (expected: 1B to 1GB)");
-        }
+        Values.check(maxStateSize >= 1 && maxStateSize <= MAX_STATE_SIZE_LIMIT, "max-state-size", maxStateSize + "B",
+                "1B to 1GB");
     }
 
     public StateSettings(StateStore store, StateSerializer serializer, int maxStateSize, HandoverSettings handover) {

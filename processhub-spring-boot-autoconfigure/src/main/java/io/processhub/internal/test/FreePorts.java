@@ -9,6 +9,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 
+import io.processhub.internal.Values;
+
 /**
  * Allocates loopback ports for the members that a test starts. Concurrent tests receive
  * different ports, even in other JVMs.
@@ -50,9 +52,7 @@ public final class FreePorts {
      * @throws IllegalStateException if no free range is found
      */
     public static int first(int count) {
-        if (count < 1 || count >= BLOCK) {
-            throw new IllegalArgumentException("count: " + count + " (expected: 1 to " + (BLOCK - 1) + ")");
-        }
+        Values.check(count >= 1 && count < BLOCK, "count", count, "1 to " + (BLOCK - 1));
         return ThreadLocalRandom.current()
             .ints(10L * BLOCKS, 0, BLOCKS)
             .map((block) -> FIRST + block * BLOCK)

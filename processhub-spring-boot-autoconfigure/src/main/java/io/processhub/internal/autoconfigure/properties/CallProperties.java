@@ -2,6 +2,7 @@ package io.processhub.internal.autoconfigure.properties;
 
 import java.time.Duration;
 
+import io.processhub.internal.Values;
 import io.processhub.internal.monitor.ExecutionSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +32,7 @@ public record CallProperties(@Nullable DataSize maxQueuedSize, @Nullable DataSiz
     private static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
 
     ExecutionSettings toSettings(boolean addCarriers, Runnable threadInitializer) {
-        PropertyValidation.check(
-                !this.propagateAuthentication || ClassUtils.isPresent(SECURITY, getClass().getClassLoader()),
+        Values.check(!this.propagateAuthentication || ClassUtils.isPresent(SECURITY, getClass().getClassLoader()),
                 "propagate-authentication", true, "false, because Spring Security is not on the class path");
         long total = (this.maxQueuedSize != null) ? this.maxQueuedSize.toBytes() : ExecutionSettings.HEAP_SHARE;
         long perChild = (this.maxQueuedSizePerChild != null) ? this.maxQueuedSizePerChild.toBytes()

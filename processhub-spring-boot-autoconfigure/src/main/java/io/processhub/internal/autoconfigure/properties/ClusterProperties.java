@@ -10,6 +10,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.internal.Values;
 import io.processhub.internal.protocol.ZoneAwareDistribution;
 import org.jspecify.annotations.Nullable;
 
@@ -115,14 +116,13 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
          * @throws IllegalArgumentException if a property is invalid
          */
         public Ssl validated() {
-            PropertyValidation.check(this.keyRotation.toSeconds() >= 1, "ssl.key-rotation", this.keyRotation,
-                    "at least 1 s");
-            PropertyValidation.check(this.bundle == null || !this.bundle.isBlank(), "ssl.bundle", "blank",
+            Values.check(this.keyRotation.toSeconds() >= 1, "ssl.key-rotation", this.keyRotation, "at least 1 s");
+            Values.check(this.bundle == null || !this.bundle.isBlank(), "ssl.bundle", "blank",
                     "the name of an SSL bundle; remove the property to turn TLS off");
-            PropertyValidation.check(this.bundle != null || this.allowedNames.isEmpty(), "ssl.allowed-names",
-                    this.allowedNames, "processhub.cluster.ssl.bundle to be set too");
+            Values.check(this.bundle != null || this.allowedNames.isEmpty(), "ssl.allowed-names", this.allowedNames,
+                    "processhub.cluster.ssl.bundle to be set too");
             for (String name : this.allowedNames) {
-                PropertyValidation.check(!name.isEmpty() && !name.matches("(?i)(CN|O|OU|DC)=.*"), "ssl.allowed-names",
+                Values.check(!name.isEmpty() && !name.matches("(?i)(CN|O|OU|DC)=.*"), "ssl.allowed-names",
                         "'" + name + "'", "a name such as orders or *.orders.example.com, without CN=");
             }
             return this;
@@ -195,12 +195,12 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
      */
     public HazelcastSettings toSettings(Supplier<String> applicationName, HazelcastSettings.Join join, String address,
             List<PartitionToleranceStrategy> strategies) {
-        PropertyValidation.check(join != HazelcastSettings.Join.TCP || !this.join.members.isEmpty(), "join.members",
+        Values.check(join != HazelcastSettings.Join.TCP || !this.join.members.isEmpty(), "join.members",
                 this.join.members, "at least one address, host:port, in tcp mode");
         if (join == HazelcastSettings.Join.TCP) {
             requireAddresses();
         }
-        PropertyValidation.check(MemberAddress.isLocal(address), "bind-address", address,
+        Values.check(MemberAddress.isLocal(address), "bind-address", address,
                 "an address of this machine" + (address.equals("0.0.0.0") ? ", not the wildcard address" : ""));
         HazelcastSettings defaults = HazelcastSettings.DEFAULT;
         int portCount = Math.clamp(LAST_PORT + 1L - this.port, 1, defaults.portCount());
@@ -224,9 +224,9 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
         Member _ = new Member(new MemberId("example"), "", "example", this.weight, this.labels, Member.Status.UP,
                 Member.Application.UNKNOWN, "example");
         timeouts().validate();
-        PropertyValidation.check(this.join.minMembers > 0, "join.min-members", this.join.minMembers, "1 or more");
+        Values.check(this.join.minMembers > 0, "join.min-members", this.join.minMembers, "1 or more");
         Duration wait = this.join.maxWait;
-        PropertyValidation.check(wait == null || !wait.isNegative(), "join.max-wait", wait, "0 or more");
+        Values.check(wait == null || !wait.isNegative(), "join.max-wait", wait, "0 or more");
         return this;
     }
 
@@ -238,7 +238,7 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
     private void requireAddresses() {
         for (int i = 0; i < this.join.members.size(); i++) {
             String address = this.join.members.get(i);
-            PropertyValidation.check(MemberAddress.isRemote(address), "join.members[" + i + "]", "'" + address + "'",
+            Values.check(MemberAddress.isRemote(address), "join.members[" + i + "]", "'" + address + "'",
                     address.isBlank() ? "an address; check for an extra comma"
                             : "host:port, with a port from 1 to 65535");
         }

@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 
+import io.processhub.internal.Values;
 import io.processhub.internal.coordination.RecoverySettings;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.store.jdbc.DurableTables;
@@ -107,11 +108,10 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
      * @throws IllegalArgumentException if it is invalid
      */
     public Duration checkedCheckpointDelay() {
-        if (this.checkpointDelay.isNegative() || this.checkpointDelay.toNanosPart() != 0
-                || this.checkpointDelay.compareTo(MAX_CHECKPOINT_DELAY) > 0) {
-            throw new IllegalArgumentException(
-                    "checkpoint-delay: " + this.checkpointDelay + " (expected: whole seconds, at most 1 hour)");
-        }
+        Values.check(
+                !this.checkpointDelay.isNegative() && this.checkpointDelay.toNanosPart() == 0
+                        && this.checkpointDelay.compareTo(MAX_CHECKPOINT_DELAY) <= 0,
+                "checkpoint-delay", this.checkpointDelay, "whole seconds, at most 1 hour");
         return this.checkpointDelay;
     }
 
@@ -148,7 +148,7 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
      * @throws IllegalArgumentException if it is invalid
      */
     public int checkedConnections() {
-        PropertyValidation.check(this.connections >= 0, "connections", this.connections, "0 or more");
+        Values.check(this.connections >= 0, "connections", this.connections, "0 or more");
         return this.connections;
     }
 
@@ -157,10 +157,9 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
      * @throws IllegalArgumentException if a property is invalid
      */
     public JdbcTransactionalStore.Settings toTransactions(InstantSource clock) {
-        PropertyValidation.check(this.keyRetention.toMinutes() >= 1 && this.keyRetention.toDays() <= 3650,
-                "key-retention", this.keyRetention, "1 minute to 3650 days");
-        PropertyValidation.check(
-                this.transactionIdleTimeout.toSeconds() >= 1 && this.transactionIdleTimeout.toHours() <= 24,
+        Values.check(this.keyRetention.toMinutes() >= 1 && this.keyRetention.toDays() <= 3650, "key-retention",
+                this.keyRetention, "1 minute to 3650 days");
+        Values.check(this.transactionIdleTimeout.toSeconds() >= 1 && this.transactionIdleTimeout.toHours() <= 24,
                 "transaction-idle-timeout", this.transactionIdleTimeout, "1 second to 24 hours");
         return new JdbcTransactionalStore.Settings(checkedTimeLimit(), this.transactionIdleTimeout, this.keyRetention,
                 clock);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
+import io.processhub.internal.Values;
 import io.processhub.internal.protocol.Allowance;
 import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.state.ReceiverSettings;
@@ -71,9 +72,8 @@ public record MessageProperties(@DefaultValue("64KB") DataSize maxSize, @Default
             @Nullable Duration initialBackoff, @Nullable Duration maxBackoff) {
 
         ReceiverSettings toSettings(String name, int defaultAttempts) {
-            PropertyValidation.check(
-                    this.timeout == null || (this.timeout.toDays() <= 365 && this.timeout.toSeconds() >= 1), "timeout",
-                    this.timeout, "1s to 365d");
+            Values.check(this.timeout == null || (this.timeout.toDays() <= 365 && this.timeout.toSeconds() >= 1),
+                    "timeout", this.timeout, "1s to 365d");
             return new ReceiverSettings(name, this.types.isEmpty() ? List.of(name) : List.copyOf(this.types),
                     allowance("", this.maxConcurrent, this.maxPerSecond, this.reservedForHigh), allowance("-per-group",
                             this.maxConcurrentPerGroup, this.maxPerSecondPerGroup, this.reservedForHighPerGroup),
@@ -82,11 +82,11 @@ public record MessageProperties(@DefaultValue("64KB") DataSize maxSize, @Default
 
         private static Allowance allowance(String suffix, @Nullable Integer concurrent, @Nullable Double perSecond,
                 @Nullable Integer reserved) {
-            PropertyValidation.check(concurrent == null || (concurrent >= 1 && concurrent <= 10_000),
-                    "max-concurrent" + suffix, concurrent, "1 to 10000");
-            PropertyValidation.check(perSecond == null || (perSecond >= 0.001 && perSecond <= 10_000),
-                    "max-per-second" + suffix, perSecond, "0.001 to 10000");
-            PropertyValidation.check(
+            Values.check(concurrent == null || (concurrent >= 1 && concurrent <= 10_000), "max-concurrent" + suffix,
+                    concurrent, "1 to 10000");
+            Values.check(perSecond == null || (perSecond >= 0.001 && perSecond <= 10_000), "max-per-second" + suffix,
+                    perSecond, "0.001 to 10000");
+            Values.check(
                     reserved == null || reserved == 0 || (reserved > 0 && concurrent != null && reserved < concurrent),
                     "reserved-for-high" + suffix, reserved,
                     "0 or more, and less than max-concurrent" + suffix + ", which must be set");

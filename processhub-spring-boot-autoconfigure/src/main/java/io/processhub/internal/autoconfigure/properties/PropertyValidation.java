@@ -60,14 +60,4 @@ public final class PropertyValidation {
         return new InvalidConfigurationPropertyValueException(name, value, reason);
     }
 
-    /**
-     * Reject an invalid value with a message in the standard format.
-     * @throws IllegalArgumentException if it is invalid
-     */
-    static void check(boolean valid, String name, @Nullable Object value, String expected) {
-        if (!valid) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: " + expected + ")");
-        }
-    }
-
 }

@@ -8,6 +8,7 @@ import java.util.Objects;
 
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.internal.Values;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.partition.DynamicQuorum;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,8 @@ public record SilenceTimeouts(@Nullable Duration configured, @Nullable Duration 
     private static final Duration THRESHOLD_LEAD = Duration.ofSeconds(6);
 
     void validate() {
-        PropertyValidation.check(this.configured == null || this.configured.equals(silence()), "silence-timeout",
-                this.configured, "2 s to 1 min");
+        Values.check(this.configured == null || this.configured.equals(silence()), "silence-timeout", this.configured,
+                "2 s to 1 min");
         if (this.configured != null && this.heartbeatTimeout != null
                 && this.heartbeatTimeout.compareTo(derivedRemoval()) < 0) {
             throw new IllegalArgumentException(

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import io.processhub.internal.Values;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.internal.store.jdbc.dialect.Dialects;
 import io.processhub.internal.store.jdbc.dialect.SqlFailure;
@@ -62,10 +63,8 @@ public record DurableTables(String prefix) {
      * optionally qualified with a schema
      */
     public DurableTables {
-        if (!NAME.matcher(prefix).matches()) {
-            throw new IllegalArgumentException("table-prefix: " + prefix
-                    + " (expected: letters, digits and _, optionally preceded by a schema name and a dot)");
-        }
+        Values.check(NAME.matcher(prefix).matches(), "table-prefix", prefix,
+                "letters, digits and _, optionally preceded by a schema name and a dot");
     }
 
     String children() {

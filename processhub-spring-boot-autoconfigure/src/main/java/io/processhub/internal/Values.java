@@ -1,4 +1,4 @@
-package io.processhub;
+package io.processhub.internal;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,11 +12,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Validates values that callers pass in and makes defensive copies of them. The copies
  * are unmodifiable, have a stable order, and are compact when empty.
  */
-final class Values {
+public final class Values {
 
     /**
      * The maximum duration of a setting. Longer durations could overflow in calculations
@@ -27,15 +29,18 @@ final class Values {
     private Values() {
     }
 
-    /** Reject an invalid value with a message that names it and what is expected. */
-    static void check(boolean valid, String name, Object value, String expected) {
+    /**
+     * Reject an invalid value with a message that names it and what is expected. The
+     * auto-configuration finds the invalid property by the format of this message.
+     */
+    public static void check(boolean valid, String name, @Nullable Object value, String expected) {
         if (!valid) {
             throw new IllegalArgumentException(name + ": " + value + " (expected: " + expected + ")");
         }
     }
 
     /** Reject a duration that is not positive or exceeds a year. */
-    static void requirePositive(String name, Duration value) {
+    public static void requirePositive(String name, Duration value) {
         check(value.isPositive() && value.compareTo(MAX_DURATION) <= 0, name, value, "more than 0, at most 365 days");
     }
 
@@ -43,7 +48,7 @@ final class Values {
      * Reject text that contains an unpaired surrogate, which does not survive UTF-8
      * encoding, or a NUL character, which makes databases reject the whole write.
      */
-    static void requireWellFormed(String name, String text) {
+    public static void requireWellFormed(String name, String text) {
         if (text.indexOf('\0') >= 0) {
             throw new IllegalArgumentException(
                     name + ": '" + text.replace("\0", "\\0") + "' (expected: text without the character NUL)");
@@ -55,7 +60,7 @@ final class Values {
     }
 
     /** Return the text as it would be after a UTF-8 round trip. */
-    static String wellFormed(String text) {
+    public static String wellFormed(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
                 return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
@@ -64,7 +69,7 @@ final class Values {
         return text;
     }
 
-    static Map<String, String> sorted(Map<String, String> values) {
+    public static Map<String, String> sorted(Map<String, String> values) {
         if (values.isEmpty()) {
             return Map.of();
         }
@@ -72,7 +77,7 @@ final class Values {
         return Collections.unmodifiableMap(new TreeMap<>(values));
     }
 
-    static Map<String, List<String>> sortedLists(Map<String, List<String>> values) {
+    public static Map<String, List<String>> sortedLists(Map<String, List<String>> values) {
         Map<String, List<String>> copy = new TreeMap<>();
         values.forEach((name, list) -> {
             if (list.isEmpty()) {
@@ -83,7 +88,7 @@ final class Values {
         return Collections.unmodifiableMap(copy);
     }
 
-    static Set<String> sorted(Collection<String> values) {
+    public static Set<String> sorted(Collection<String> values) {
         if (values.isEmpty()) {
             return Set.of();
         }
