@@ -1,18 +1,12 @@
 package io.processhub.internal.type;
 
 import java.lang.reflect.Type;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
-import io.processhub.ChildWork;
-import io.processhub.MemberId;
-import io.processhub.ReceivedMessage;
-import io.processhub.Role;
 import io.processhub.State;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * created. At that point, the child may still be running on another member. Only the key,
  * arguments and metadata are therefore available until the child has started here.
  */
-public final class EarlyContext implements ChildContext<@Nullable Object> {
+public final class EarlyContext implements ForwardingContext {
 
     private final ChildSpec spec;
 
@@ -51,7 +45,8 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
         this.begun = child;
     }
 
-    private ChildContext<@Nullable Object> begun() {
+    @Override
+    public ChildContext<@Nullable Object> delegate() {
         ChildContext<@Nullable Object> child = this.begun;
         if (child == null) {
             throw new IllegalStateException(
@@ -74,96 +69,6 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
     @Override
     public Map<String, String> metadata() {
         return this.spec.metadata();
-    }
-
-    @Override
-    public long epoch() {
-        return begun().epoch();
-    }
-
-    @Override
-    public int incarnation() {
-        return begun().incarnation();
-    }
-
-    @Override
-    public Role role() {
-        return begun().role();
-    }
-
-    @Override
-    public MemberId member() {
-        return begun().member();
-    }
-
-    @Override
-    public boolean isActive() {
-        return begun().isActive();
-    }
-
-    @Override
-    public void checkpoint(Object state) {
-        begun().checkpoint(state);
-    }
-
-    @Override
-    public AutoCloseable deferMove() throws InterruptedException {
-        return begun().deferMove();
-    }
-
-    @Override
-    public void sleep(Duration duration) throws InterruptedException {
-        begun().sleep(duration);
-    }
-
-    @Override
-    public void save(Object state) {
-        begun().save(state);
-    }
-
-    @Override
-    public void saveAndWait(Object state) {
-        begun().saveAndWait(state);
-    }
-
-    @Override
-    public void setAlarm(Instant time) {
-        begun().setAlarm(time);
-    }
-
-    @Override
-    public void cancelAlarm() {
-        begun().cancelAlarm();
-    }
-
-    @Override
-    public Optional<Instant> alarm() {
-        return begun().alarm();
-    }
-
-    @Override
-    public Optional<ReceivedMessage> message() {
-        return begun().message();
-    }
-
-    @Override
-    public ChildWork currentWork() {
-        return begun().currentWork();
-    }
-
-    @Override
-    public void awaitActiveRole() throws InterruptedException {
-        begun().awaitActiveRole();
-    }
-
-    @Override
-    public <T> T self(Class<T> listener) {
-        return begun().self(listener);
-    }
-
-    @Override
-    public void awaitStop() throws InterruptedException {
-        begun().awaitStop();
     }
 
     /** A client that the constructor has opened may call this before the child runs. */
