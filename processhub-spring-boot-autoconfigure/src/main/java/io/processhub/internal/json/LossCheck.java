@@ -11,6 +11,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.processhub.internal.ClassCache;
 import io.processhub.internal.json.ValueComparison.Difference;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -54,12 +55,7 @@ final class LossCheck {
     }
 
     private static ClassValue<ValueLayout> layouts(JsonMapper mapper) {
-        return new ClassValue<>() {
-            @Override
-            protected ValueLayout computeValue(Class<?> type) {
-                return ValueLayout.of(type, mapper._serializationContext());
-            }
-        };
+        return new ClassCache<>((type) -> ValueLayout.of(type, mapper._serializationContext()));
     }
 
     /** Return whether a class has a property, which may be computed. */

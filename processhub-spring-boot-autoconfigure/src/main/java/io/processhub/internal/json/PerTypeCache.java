@@ -8,6 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.processhub.internal.ClassCache;
+
 import org.springframework.core.ResolvableType;
 
 /**
@@ -20,14 +22,7 @@ public final class PerTypeCache<T> {
 
     private final Function<ResolvableType, T> loader;
 
-    private final ClassValue<Map<Type, T>> known = new ClassValue<>() {
-
-        @Override
-        protected Map<Type, T> computeValue(Class<?> type) {
-            return new ConcurrentHashMap<>();
-        }
-
-    };
+    private final ClassValue<Map<Type, T>> known = new ClassCache<>((_) -> new ConcurrentHashMap<>());
 
     public PerTypeCache(Function<ResolvableType, T> loader) {
         this.loader = loader;

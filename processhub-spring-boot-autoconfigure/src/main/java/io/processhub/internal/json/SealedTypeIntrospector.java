@@ -19,6 +19,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.processhub.internal.ClassCache;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
@@ -43,25 +44,12 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
     private static final JsonTypeInfo.Value KIND = JsonTypeInfo.Value.construct(JsonTypeInfo.Id.NAME,
             JsonTypeInfo.As.PROPERTY, PROPERTY, null, false, null);
 
-    private static final ClassValue<Optional<Class<?>>> BASES = new ClassValue<>() {
+    private static final ClassValue<Optional<Class<?>>> BASES = new ClassCache<>((type) -> isObject(type)
+            ? DeclaredTypes.supertypes(type).filter(SealedTypeIntrospector::needsTypeId).findFirst()
+            : Optional.empty());
 
-        @Override
-        protected Optional<Class<?>> computeValue(Class<?> type) {
-            return isObject(type)
-                    ? DeclaredTypes.supertypes(type).filter(SealedTypeIntrospector::needsTypeId).findFirst()
-                    : Optional.empty();
-        }
-
-    };
-
-    private static final ClassValue<Boolean> HAS_TYPE_ID = new ClassValue<>() {
-
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return base(type) != null || AnnotatedElementUtils.hasAnnotation(type, JsonTypeInfo.class);
-        }
-
-    };
+    private static final ClassValue<Boolean> HAS_TYPE_ID = new ClassCache<>(
+            (type) -> base(type) != null || AnnotatedElementUtils.hasAnnotation(type, JsonTypeInfo.class));
 
     /**
      * Return the sealed supertype that supplies the type ID for values of this class, or

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
+import io.processhub.internal.ClassCache;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ResolvableType;
@@ -49,27 +50,14 @@ public final class SharedValues {
             LocalDateTime.class, OffsetTime.class, OffsetDateTime.class, ZonedDateTime.class, Year.class,
             YearMonth.class, MonthDay.class, ZoneOffset.class);
 
-    private static final ClassValue<Boolean> SHARED = new ClassValue<>() {
-
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return isShared(type, new HashSet<>());
-        }
-
-    };
+    private static final ClassValue<Boolean> SHARED = new ClassCache<>((type) -> isShared(type, new HashSet<>()));
 
     /** The non-primitive fields of each record class, which {@link #sizeOf} adds up. */
-    private static final ClassValue<List<Field>> SIZED_FIELDS = new ClassValue<>() {
-
-        @Override
-        protected List<Field> computeValue(Class<?> type) {
-            return Arrays.stream(type.getDeclaredFields())
+    private static final ClassValue<List<Field>> SIZED_FIELDS = new ClassCache<>(
+            (type) -> Arrays.stream(type.getDeclaredFields())
                 .filter((field) -> !Modifier.isStatic(field.getModifiers()) && !field.getType().isPrimitive()
                         && field.trySetAccessible())
-                .toList();
-        }
-
-    };
+                .toList());
 
     private static final Set<Class<?>> CONTAINERS = Set.of(List.class, Set.class, Collection.class, Optional.class);
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.processhub.StateVersion;
+import io.processhub.internal.ClassCache;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -23,12 +24,8 @@ public final class StateVersions {
 
     private static final String PROPERTY = "@version";
 
-    private static final ClassValue<StateVersions> KNOWN = new ClassValue<>() {
-        @Override
-        protected StateVersions computeValue(Class<?> type) {
-            return new StateVersions(type, type.getAnnotation(StateVersion.class));
-        }
-    };
+    private static final ClassValue<StateVersions> KNOWN = new ClassCache<>(
+            (type) -> new StateVersions(type, type.getAnnotation(StateVersion.class)));
 
     private final Class<?> type;
 

@@ -29,6 +29,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildPausedException;
 import io.processhub.HubNotRunningException;
 import io.processhub.IdempotencyConflictException;
+import io.processhub.internal.ClassCache;
 import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.json.UntypedNumbers;
 import io.processhub.internal.json.ValueJson;
@@ -52,14 +53,10 @@ public final class ChildClient implements InvocationHandler {
      * created for a single call, so inspecting the interface for each proxy would be
      * slow.
      */
-    private static final ClassValue<Map<Method, Target>> TARGETS = new ClassValue<>() {
-        @Override
-        protected Map<Method, Target> computeValue(Class<?> api) {
-            return Arrays.stream(api.getMethods())
+    private static final ClassValue<Map<Method, Target>> TARGETS = new ClassCache<>(
+            (api) -> Arrays.stream(api.getMethods())
                 .filter((method) -> !method.isBridge() && Target.canReply(method))
-                .collect(Collectors.toMap(Function.identity(), (method) -> Target.of(api, method)));
-        }
-    };
+                .collect(Collectors.toMap(Function.identity(), (method) -> Target.of(api, method))));
 
     private final Class<?> api;
 

@@ -2,6 +2,7 @@ package io.processhub.internal.hazelcast.wire;
 
 import java.util.Arrays;
 
+import io.processhub.internal.ClassCache;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,13 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordFormat {
 
-    private static final ClassValue<ValueFormat<Object>> FORMATS = new ClassValue<>() {
-        @Override
-        protected ValueFormat<Object> computeValue(Class<?> type) {
-            RecordFormat format = new RecordFormat(type);
-            return new ValueFormat<>(format::write, format::read);
-        }
-    };
+    private static final ClassValue<ValueFormat<Object>> FORMATS = new ClassCache<>((type) -> {
+        RecordFormat format = new RecordFormat(type);
+        return new ValueFormat<>(format::write, format::read);
+    });
 
     private final ValueFormat<Object>[] formats;
 

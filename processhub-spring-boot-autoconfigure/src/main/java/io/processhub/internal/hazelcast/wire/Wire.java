@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.Arrays;
 
 import com.hazelcast.nio.serialization.HazelcastSerializationException;
+import io.processhub.internal.ClassCache;
 import io.processhub.internal.protocol.Message;
 
 /**
@@ -16,14 +17,7 @@ public final class Wire {
 
     private static final int CHUNK_SIZE = 1 << 20;
 
-    private static final ClassValue<ValueFormat<Object>> FORMATS = new ClassValue<>() {
-
-        @Override
-        protected ValueFormat<Object> computeValue(Class<?> type) {
-            return ValueFormats.of(type);
-        }
-
-    };
+    private static final ClassValue<ValueFormat<Object>> FORMATS = new ClassCache<>(ValueFormats::of);
 
     private Wire() {
     }
