@@ -13,8 +13,6 @@ import tools.jackson.databind.introspect.NopAnnotationIntrospector;
  */
 final class AmbiguousConstants extends NopAnnotationIntrospector {
 
-    private static final long serialVersionUID = 1L;
-
     @Override
     public String[] findEnumValues(MapperConfig<?> config, AnnotatedClass type, Enum<?>[] constants, String[] names) {
         if (Arrays.stream(constants).map(String::valueOf).distinct().count() < constants.length) {

@@ -83,8 +83,6 @@ final class GenericSubtypes extends StdTypeResolverBuilder {
 
     static final class Writing extends ValueSerializerModifier {
 
-        private static final long serialVersionUID = 1L;
-
         @Override
         public ValueSerializer<?> modifySerializer(SerializationConfig config, BeanDescription.Supplier description,
                 ValueSerializer<?> serializer) {

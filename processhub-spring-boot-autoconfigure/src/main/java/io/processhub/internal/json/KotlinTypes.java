@@ -98,8 +98,6 @@ final class KotlinTypes {
 
     static final class Writing extends ValueSerializerModifier {
 
-        private static final long serialVersionUID = 1L;
-
         @Override
         public ValueSerializer<?> modifySerializer(SerializationConfig config, BeanDescription.Supplier description,
                 ValueSerializer<?> serializer) {
@@ -120,8 +118,6 @@ final class KotlinTypes {
     }
 
     static final class Reading extends ValueDeserializerModifier {
-
-        private static final long serialVersionUID = 1L;
 
         @Override
         public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config,

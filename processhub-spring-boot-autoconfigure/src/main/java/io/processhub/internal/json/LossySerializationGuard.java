@@ -101,8 +101,6 @@ final class LossySerializationGuard {
     /** Guards the serialization of objects that have no getters. */
     static final class Writing extends ValueSerializerModifier {
 
-        private static final long serialVersionUID = 1L;
-
         @Override
         public ValueSerializer<?> modifySerializer(SerializationConfig config, BeanDescription.Supplier description,
                 ValueSerializer<?> serializer) {
@@ -114,8 +112,6 @@ final class LossySerializationGuard {
 
     /** Guards the deserialization of objects that can be created but not populated. */
     static final class Reading extends ValueDeserializerModifier {
-
-        private static final long serialVersionUID = 1L;
 
         /**
          * Configure how properties that have only a getter are read. If such a property
@@ -222,8 +218,6 @@ final class LossySerializationGuard {
 
     /** A getter-only collection or atomic variable, which may have default content. */
     private static final class GetterOnlyProperty extends SettableBeanProperty.Delegating {
-
-        private static final long serialVersionUID = 1L;
 
         /**
          * Whether all properties of the object are getter-only. If so, a collection that

@@ -36,8 +36,6 @@ import tools.jackson.databind.ser.std.StdSerializer;
  */
 final class ObjectKeys extends SimpleModule {
 
-    private static final long serialVersionUID = 1L;
-
     ObjectKeys() {
         super(ObjectKeys.class.getName());
     }
@@ -50,8 +48,6 @@ final class ObjectKeys extends SimpleModule {
     }
 
     private static final class Writing extends ValueSerializerModifier {
-
-        private static final long serialVersionUID = 1L;
 
         @Override
         public ValueSerializer<?> modifyKeySerializer(SerializationConfig config, JavaType type,

@@ -37,8 +37,6 @@ import org.springframework.util.StringUtils;
  */
 public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
 
-    private static final long serialVersionUID = 1L;
-
     static final String PROPERTY = "@type";
 
     private static final JsonTypeInfo.Value KIND = JsonTypeInfo.Value.construct(JsonTypeInfo.Id.NAME,

@@ -29,8 +29,6 @@ import org.springframework.util.ReflectionUtils;
  */
 final class StoredProperties extends ValueSerializerModifier {
 
-    private static final long serialVersionUID = 1L;
-
     private final JsonMapper reader;
 
     private StoredProperties(JsonMapper reader) {
@@ -89,8 +87,6 @@ final class StoredProperties extends ValueSerializerModifier {
     }
 
     private static final class Annotations extends JacksonAnnotationIntrospector {
-
-        private static final long serialVersionUID = 1L;
 
         @Override
         public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated element) {

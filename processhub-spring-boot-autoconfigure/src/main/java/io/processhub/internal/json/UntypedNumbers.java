@@ -94,7 +94,6 @@ public final class UntypedNumbers extends ValueDeserializer<Number> {
 
     }
 
-    @SuppressWarnings("serial")
     private static final class ParsedDecimal extends BigDecimal implements Parsed {
 
         ParsedDecimal(BigDecimal value) {
@@ -103,7 +102,6 @@ public final class UntypedNumbers extends ValueDeserializer<Number> {
 
     }
 
-    @SuppressWarnings("serial")
     private static final class ParsedInteger extends BigInteger implements Parsed {
 
         ParsedInteger(BigInteger value) {

@@ -31,8 +31,6 @@ import org.springframework.util.unit.DataSize;
 /** Overrides Jackson's defaults where they would not preserve a value. */
 final class ValueModule extends SimpleModule {
 
-    private static final long serialVersionUID = 1L;
-
     ValueModule() {
         // Use a unique name: Jackson registers only one of two modules with the same
         // name, and an application may give its modules any name.
@@ -81,8 +79,6 @@ final class ValueModule extends SimpleModule {
 
     /** Reads data sizes in the formats that {@code application.yml} accepts. */
     private static final class AnySize extends FromStringDeserializer<DataSize> {
-
-        private static final long serialVersionUID = 1L;
 
         AnySize() {
             super(DataSize.class);

@@ -1,6 +1,5 @@
 package io.processhub.internal.type;
 
-import java.io.Serial;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -137,9 +136,6 @@ final class ChildDependencies {
     /** Resolves a dependency, but aborts instead of creating a bean. */
     private final class NonInstantiatingDescriptor extends DependencyDescriptor {
 
-        @Serial
-        private static final long serialVersionUID = 1L;
-
         NonInstantiatingDescriptor(MethodParameter parameter) {
             super(parameter, true);
         }
@@ -160,9 +156,6 @@ final class ChildDependencies {
 
     /** Signals that a matching bean is defined but has not been created. */
     private static final class FoundException extends RuntimeException {
-
-        @Serial
-        private static final long serialVersionUID = 1L;
 
         private final String beanName;
 
