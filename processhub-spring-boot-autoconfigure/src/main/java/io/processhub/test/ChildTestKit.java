@@ -53,6 +53,7 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySourcesPropertyResolver;
+import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 import static org.awaitility.Awaitility.await;
@@ -94,8 +95,6 @@ public final class ChildTestKit implements AutoCloseable {
 
     private TestClock clock = new TestClock();
 
-    private final @Nullable Object args;
-
     private final ManualTime time = new ManualTime();
 
     private final List<Object> states = new CopyOnWriteArrayList<>();
@@ -124,7 +123,6 @@ public final class ChildTestKit implements AutoCloseable {
             @Nullable Function<ChildContext<@Nullable Object>, ?> constructor) {
         this.constructor = constructor;
         this.type = type;
-        this.args = spec.args();
         this.spec = spec;
     }
 
@@ -330,9 +328,8 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     private void requireEntity() {
-        if (!EntityKeys.isEntity(this.spec.key())) {
-            throw new IllegalStateException("the child is not an entity (expected: a kit from ChildTestKit.entity)");
-        }
+        Assert.state(EntityKeys.isEntity(this.spec.key()),
+                "the child is not an entity (expected: a kit from ChildTestKit.entity)");
     }
 
     private @Nullable Duration resolveIdleTimeout(Class<?> type) {
@@ -438,10 +435,8 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     private void requireNew() {
-        if (this.running != null) {
-            throw new IllegalStateException(
-                    "the child has already been started; apply all settings first, then call start() once");
-        }
+        Assert.state(this.running == null,
+                "the child has already been started; apply all settings first, then call start() once");
     }
 
     /**
@@ -478,7 +473,7 @@ public final class ChildTestKit implements AutoCloseable {
                     (early) -> timed((ChildProcess<?>) instantiate(early), (EarlyContext) early),
                     UnaryOperator.identity(), null);
         }
-        EarlyContext early = new EarlyContext(this.spec, this.args, null);
+        EarlyContext early = new EarlyContext(this.spec, this.spec.args(), null);
         ChildProcess<?> child = (ChildProcess<?>) instantiate(early);
         return StandaloneChildRunner.Bean.of(timed(child, early), child.getClass());
     }

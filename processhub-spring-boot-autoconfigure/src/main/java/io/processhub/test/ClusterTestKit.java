@@ -42,6 +42,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.util.Assert;
 
 import static org.awaitility.Awaitility.await;
 
@@ -132,9 +133,7 @@ public final class ClusterTestKit implements AutoCloseable {
      * @throws IllegalStateException if members are running
      */
     public ClusterTestKit clock(Clock clock) {
-        if (!this.members.isEmpty()) {
-            throw new IllegalStateException("the cluster has members (expected: a call to clock() before start())");
-        }
+        Assert.state(this.members.isEmpty(), "the cluster has members (expected: a call to clock() before start())");
         this.clock = clock;
         return this;
     }
@@ -275,9 +274,7 @@ public final class ClusterTestKit implements AutoCloseable {
      * @throws IllegalStateException if the cluster has no members
      */
     public ProcessHubTemplate hub() {
-        if (this.members.isEmpty()) {
-            throw new IllegalStateException("the cluster has no members; call start() or join() first");
-        }
+        Assert.state(!this.members.isEmpty(), "the cluster has no members; call start() or join() first");
         return this.members.getFirst().hub();
     }
 

@@ -75,7 +75,7 @@ final class IsolatedHubSettings implements BeanDefinitionRegistryPostProcessor {
         if (this.environment.getPropertySources().contains(NAME)
                 && this.environment.getProperty("processhub.enabled", Boolean.class, true)) {
             IsolatedHazelcast.addTo(beans, this.environment.getRequiredProperty("processhub.cluster.name"));
-            TestRows.isolate(beans);
+            TestRows.isolate(beans, UUID.randomUUID(), true, () -> true);
         }
     }
 

@@ -42,14 +42,6 @@ public final class TestRows implements DisposableBean {
     }
 
     /**
-     * Give a test with a single application context its own rows for the arbiter and for
-     * durable children.
-     */
-    public static void isolate(ConfigurableListableBeanFactory beans) {
-        new TestRows(UUID.randomUUID(), true, () -> true).register(beans);
-    }
-
-    /**
      * Give a test cluster its own rows. Call this for each member.
      * @param cluster the ID of the test cluster, which is the same for all its members
      * @param includesChildren whether that also applies to the rows of durable children,
@@ -59,15 +51,11 @@ public final class TestRows implements DisposableBean {
      */
     public static void isolate(ConfigurableListableBeanFactory beans, UUID cluster, boolean includesChildren,
             BooleanSupplier clusterEnded) {
-        new TestRows(cluster, includesChildren, clusterEnded).register(beans);
-    }
-
-    private void register(ConfigurableListableBeanFactory beans) {
-        beans.registerSingleton(BEAN_NAME, this);
+        TestRows rows = new TestRows(cluster, includesChildren, clusterEnded);
+        beans.registerSingleton(BEAN_NAME, rows);
         if (beans instanceof DefaultSingletonBeanRegistry singletons) {
-            singletons.registerDisposableBean(BEAN_NAME, this);
+            singletons.registerDisposableBean(BEAN_NAME, rows);
         }
-
     }
 
     /** Return whether the hubs are isolated from other users of their database. */

@@ -29,7 +29,6 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Json;
 import io.processhub.MemberId;
-import io.processhub.RedundancyStrategy;
 import io.processhub.Role;
 import io.processhub.StateSerializer;
 import io.processhub.internal.child.ChildHost;
@@ -75,6 +74,7 @@ import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.internal.type.EarlyContext;
 import io.processhub.internal.type.InjectedState;
+import io.processhub.redundancy.Replication;
 import io.processhub.restart.ExitReason;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +97,10 @@ public final class StandaloneChildRunner {
     private static final long START = 1;
 
     private static final Type[] MESSAGE = { Object.class };
+
+    /** Only the active replica has state, and the child is notified of every role. */
+    private static final Replication ROLES = new Replication(new Replication.Factor(2),
+            Replication.Model.ACTIVE_PASSIVE, Replication.Signal.ALL);
 
     private final ValueJson json;
 
@@ -246,7 +250,7 @@ public final class StandaloneChildRunner {
                 StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT,
                 new EntitySettings(time, 1, EntitySettings.DEFAULT.saveTimeout()), MessageSettings.DEFAULT));
         ChildTypes types = new OneType(bean, argsType(bean.type(), spec.args()), new ArgsJson(this.json));
-        this.host = ChildHost.standalone(types, checkpoints, lease, new Roles(), this::onReturned);
+        this.host = ChildHost.standalone(types, checkpoints, lease, ROLES, this::onReturned);
         this.spec = spec.args(types.encode(spec));
         this.claim = new Claim(MEMBER, isEntity() ? 0 : 1, role, Claim.State.STARTING, 1, null);
         this.run = isEntity() ? null : new Run(this.claim);
@@ -647,21 +651,6 @@ public final class StandaloneChildRunner {
                 }
 
             };
-        }
-
-    }
-
-    /** A strategy that notifies a role-aware child of every role. */
-    private static final class Roles implements RedundancyStrategy {
-
-        @Override
-        public int copies(int members) {
-            return Math.min(2, members);
-        }
-
-        @Override
-        public Role role(int owner) {
-            return (owner == 0) ? Role.ACTIVE : Role.PASSIVE;
         }
 
     }
