@@ -50,6 +50,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
@@ -58,22 +59,13 @@ import org.springframework.util.ClassUtils;
  * one, otherwise a private member that is not injected into the application's beans.
  */
 @Configuration(proxyBeanMethods = false)
+@Import({ HazelcastVersionCheck.class, HazelcastInitializer.class, CallerExit.class })
 public class HazelcastConfiguration {
 
     /** The bean name of the member that ProcessHub starts. */
     public static final String OWN = "processHubHazelcastInstance";
 
     private static final Set<String> MORE_THAN_WARNINGS = Set.of("info", "debug", "trace");
-
-    @Bean
-    static HazelcastVersionCheck processHubHazelcastVersionCheck() {
-        return new HazelcastVersionCheck();
-    }
-
-    @Bean
-    static HazelcastInitializer processHubHazelcastInitializer() {
-        return new HazelcastInitializer();
-    }
 
     @Bean
     ManagedMember processHubOwnMember(ObjectProvider<HubSettings> settings, ObjectProvider<StaticChildren> children,
@@ -130,11 +122,6 @@ public class HazelcastConfiguration {
     DatabaseMembership processHubDatabaseMembership(ProcessHubProperties properties, Environment environment,
             ObjectProvider<DataSource> databases, ConfigurableListableBeanFactory beans) {
         return DatabaseMembership.of(properties, () -> ApplicationName.of(environment, beans), databases, beans);
-    }
-
-    @Bean
-    CallerExit processHubCallerExit(ConfigurableApplicationContext context) {
-        return new CallerExit(context);
     }
 
     @Bean
