@@ -1,7 +1,5 @@
 package io.processhub.internal.autoconfigure;
 
-import java.util.List;
-
 import javax.sql.DataSource;
 
 import io.processhub.coordination.HubSettings;
@@ -68,12 +66,8 @@ public final class DatabaseArbitration {
         static Arbiter arbiter(DurabilityProperties properties, HubSettings settings, ListableBeanFactory beans) {
             DataSource database = HubDataSources.select(beans, beans.getBeanProvider(DataSource.class));
             if (database == null) {
-                List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
                 throw new HubStartException(
-                        STRATEGY + " uses a database as arbiter, but there "
-                                + (names.isEmpty() ? "is no DataSource."
-                                        : "are several DataSources and none is @Primary: " + String.join(", ", names)
-                                                + "."),
+                        STRATEGY + " uses a database as arbiter, but " + HubDataSources.describeAbsence(beans) + ".",
                         StartupChecks.adviseOnDataSource(beans) + " Alternatively, choose another strategy.");
             }
             HubDataSources.runInitializers(beans);

@@ -2,7 +2,6 @@ package io.processhub.internal.autoconfigure;
 
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Set;
 
 import javax.sql.DataSource;
@@ -59,7 +58,8 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
             ListableBeanFactory beans) {
         DataSource database = HubDataSources.select(beans, databases);
         if (database == null) {
-            throw noneOf(beans);
+            throw new HubStartException(PREFIX + ".store is jdbc, but " + HubDataSources.describeAbsence(beans) + ".",
+                    StartupChecks.adviseOnDataSource(beans) + DatabaseSchema.WITHOUT_DATABASE);
         }
         HubDataSources.reportIfOnlyCandidate(beans);
         DurableTables tables = PropertyValidation.under(PREFIX, properties::toTables);
@@ -151,14 +151,6 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
                     + " pooler, or uses another user or database alias.");
         }
         return true;
-    }
-
-    private static HubStartException noneOf(ListableBeanFactory beans) {
-        List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
-        String problem = names.isEmpty() ? "there is no DataSource"
-                : "there are several DataSources and none is @Primary: " + String.join(", ", names);
-        return new HubStartException(PREFIX + ".store is jdbc, but " + problem + ".",
-                StartupChecks.adviseOnDataSource(beans) + DatabaseSchema.WITHOUT_DATABASE);
     }
 
     @Override

@@ -436,8 +436,7 @@ public final class HubBeans {
                 get(ChildSources.class).watchTransactions(watcher);
             });
         return new LocalHub(settings, this.properties.cluster().weight(), this.properties.cluster().labels(),
-                ApplicationDescription.of(environment(), types, namesOf(ChildSource.class), get(StaticChildren.class)),
-                node.cluster(),
+                describeApplication(types), node.cluster(),
                 new HazelcastRegistryMap(node.hazelcast(), settings.hubId(), mapTimeout(), node.cluster()::roundTrip),
                 get(StateSettings.class), types, get(MapQuorum.class),
                 DatabaseArbitration.of(this.properties, settings, this.factory),
@@ -445,6 +444,21 @@ public final class HubBeans {
                 this.application.observer().getIfAvailable(() -> ChildObserver.NONE),
                 this.properties.toExecution(threadInitializer())
                     .observing(this.factory.getBeanProvider(ConnectionPressure.class).stream().toList()));
+    }
+
+    /**
+     * Describe this application for the other members. Unless {@code
+     * spring.application.version} is set, Spring Boot reads the version from the jar's
+     * manifest.
+     */
+    private Member.Application describeApplication(SpringChildTypes types) {
+        // Other members read an empty set as "the child types are unknown". A member
+        // without child types therefore sends a set that contains only "", which is not a
+        // valid type name.
+        Set<String> known = types.names().isEmpty() ? Set.of("") : Set.copyOf(types.names());
+        return new Member.Application(environment().getProperty("spring.application.name", ""),
+                environment().getProperty("spring.application.version", ""), known,
+                Set.copyOf(namesOf(ChildSource.class)), get(StaticChildren.class).fingerprint(), 0);
     }
 
     /** Return the settings with the timeout that suits the Hazelcast member. */

@@ -66,6 +66,13 @@ final class HubDataSources {
         return qualified.isEmpty() ? usual(beans, application) : beans.getBean(qualified.getFirst(), DataSource.class);
     }
 
+    /** Describe why {@link #select} has found no data source. */
+    static String describeAbsence(ListableBeanFactory beans) {
+        List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
+        return names.isEmpty() ? "there is no DataSource"
+                : "there are several DataSources and none is @Primary: " + String.join(", ", names);
+    }
+
     /** Warn if the hub's data source has made Spring Boot omit the application's. */
     static void reportIfOnlyCandidate(ListableBeanFactory beans) {
         String[] names = beans.getBeanNamesForType(DataSource.class);

@@ -74,7 +74,7 @@ record HubNode(HazelcastInstance hazelcast, HazelcastCluster cluster) implements
         if (!ExpectedFailover.needsQuorum(settings.partitionTolerance())) {
             return;
         }
-        LeaseCheck.ofApplications(settings, heartbeat()).require();
+        LeaseCheck.requireAll(List.of(settings), (hub) -> LeaseCheck.ofApplications(hub, heartbeat()));
         String warning = HazelcastRequirements.protectionWarning(this.hazelcast, settings.hubId());
         if (warning != null) {
             log.warn(warning);

@@ -53,27 +53,16 @@ record LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String int
     }
 
     /**
-     * Check this hub.
-     * @throws HubStartException with all conflicts, if there are any
-     */
-    void require() {
-        requireNone(conflicts());
-    }
-
-    /**
      * Check all hubs.
      * @throws HubStartException with all conflicts, if there are any
      */
     static void requireAll(List<HubSettings> hubs, Function<HubSettings, LeaseCheck> checks) {
-        requireNone(hubs.stream()
+        List<String> conflicts = hubs.stream()
             .flatMap((hub) -> checks.apply(hub)
                 .conflicts()
                 .stream()
                 .map((conflict) -> ((hubs.size() > 1) ? "Hub '" + hub.hubId() + "': " : "") + conflict))
-            .toList());
-    }
-
-    private static void requireNone(List<String> conflicts) {
+            .toList();
         if (!conflicts.isEmpty()) {
             throw HubStartException.listing("The lease and failure detection settings conflict", conflicts, ACTION);
         }

@@ -15,7 +15,6 @@ import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
 
-import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -28,7 +27,7 @@ import org.springframework.context.event.ContextClosedEvent;
  * writes the last checkpoints when its member shuts down. Spring cannot derive an order
  * for either, because the beans involved are looked up rather than injected.
  */
-public final class ShutdownOrder implements SmartLifecycle, BeanNameAware, ApplicationListener<ContextClosedEvent> {
+public final class ShutdownOrder implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
 
     /**
      * The lifecycle phase. This bean stops after the hubs and the web server, but before
@@ -40,18 +39,11 @@ public final class ShutdownOrder implements SmartLifecycle, BeanNameAware, Appli
 
     private final ConfigurableListableBeanFactory beans;
 
-    private String name = "";
-
     private volatile boolean started;
 
     ShutdownOrder(ConfigurableApplicationContext context) {
         this.context = context;
         this.beans = context.getBeanFactory();
-    }
-
-    @Override
-    public void setBeanName(String name) {
-        this.name = name;
     }
 
     @Override
@@ -99,8 +91,8 @@ public final class ShutdownOrder implements SmartLifecycle, BeanNameAware, Appli
         // Spring stops and destroys a bean only after those that depend on it.
         dependOn(database, writers);
         dependOn(namesOf(TestRows.class), writers);
-        dependOn(database, List.of(this.name));
-        dependOn(List.of(this.name), namesOf(HubLifecycle.class));
+        dependOn(database, namesOf(ShutdownOrder.class));
+        dependOn(namesOf(ShutdownOrder.class), namesOf(HubLifecycle.class));
     }
 
     private void addWithDependencies(String bean, Set<String> names) {

@@ -79,7 +79,8 @@ class LeaseCheckTest {
         assertThat(check.conflicts()).hasSize(3)
             .allMatch((text) -> text.contains("hazelcast.max.no.heartbeat.seconds is 10s"))
             .anyMatch((text) -> text.contains("hazelcast.heartbeat.interval.seconds, 5s"));
-        assertThatExceptionOfType(HubStartException.class).isThrownBy(check::require)
+        assertThatExceptionOfType(HubStartException.class)
+            .isThrownBy(() -> LeaseCheck.requireAll(List.of(check.settings()), (_) -> check))
             .satisfies((ex) -> assertThat(ex.getMessage()).contains(check.conflicts()));
     }
 
