@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,6 +24,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
@@ -86,39 +88,30 @@ public final class HubMeters implements MeterBinder {
     }
 
     /** Count an event that {@link MeteredHubs} has forwarded. */
-    void onEvent(ProcessHubEvent.ChildTakenOver event) {
-        this.takeovers.increment();
-    }
-
-    void onEvent(ProcessHubEvent.DuplicateResolved event) {
-        this.conflicts.increment();
-    }
-
-    void onEvent(ProcessHubEvent.HandoverDelivered event) {
-        LongAdder count = this.handovers.get(event.outcome());
-        if (count != null) {
-            count.increment();
-        }
-        this.handedOver.add(event.bytes());
-    }
-
-    void onEvent(ProcessHubEvent.ChildMoved event) {
-        if (event.reason() != ProcessHubEvent.MoveReason.TAKEOVER && !event.promoted()
-                && event.to().equals(this.hub.localMember().id())) {
-            this.moveTimes.onEvent(event);
+    void onEvent(ProcessHubEvent event) {
+        switch (event) {
+            case ProcessHubEvent.ChildTakenOver _ -> this.takeovers.increment();
+            case ProcessHubEvent.DuplicateResolved _ -> this.conflicts.increment();
+            case ProcessHubEvent.HandoverDelivered handover -> {
+                Objects.requireNonNull(this.handovers.get(handover.outcome())).increment();
+                this.handedOver.add(handover.bytes());
+            }
+            case ProcessHubEvent.ChildMoved move when isPlannedArrival(move) -> this.moveTimes.onEvent(move);
+            case ProcessHubEvent.ChildStarted start -> this.moveTimes.onEvent(start);
+            case ProcessHubEvent.ChildRestarted restart -> countRestart(restart.key());
+            default -> {
+            }
         }
     }
 
-    void onEvent(ProcessHubEvent.ChildStarted event) {
-        this.moveTimes.onEvent(event);
+    private boolean isPlannedArrival(ProcessHubEvent.ChildMoved move) {
+        return move.reason() != ProcessHubEvent.MoveReason.TAKEOVER && !move.promoted()
+                && move.to().equals(this.hub.localMember().id());
     }
 
-    void onEvent(ProcessHubEvent.ChildRestarted event) {
-        String type = this.hub.registry().find(event.key()).map(ChildRecord::spec).map(ChildSpec::type).orElse("");
-        LongAdder count = this.restarts.get(this.counts.typeOf(type));
-        if (count != null) {
-            count.increment();
-        }
+    private void countRestart(ChildKey key) {
+        String type = this.hub.registry().find(key).map(ChildRecord::spec).map(ChildSpec::type).orElse("");
+        Objects.requireNonNull(this.restarts.get(this.counts.typeOf(type))).increment();
     }
 
     @Override

@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -35,43 +34,43 @@ public final class MeteredHubs implements MeterBinder {
      */
     @EventListener
     void takenOver(PayloadApplicationEvent<ProcessHubEvent.ChildTakenOver> event) {
-        count(event, HubMeters::onEvent);
+        count(event);
     }
 
     @EventListener
     void resolved(PayloadApplicationEvent<ProcessHubEvent.DuplicateResolved> event) {
-        count(event, HubMeters::onEvent);
+        count(event);
     }
 
     @EventListener
     void delivered(PayloadApplicationEvent<ProcessHubEvent.HandoverDelivered> event) {
-        count(event, HubMeters::onEvent);
+        count(event);
     }
 
     @EventListener
     void moved(PayloadApplicationEvent<ProcessHubEvent.ChildMoved> event) {
-        count(event, HubMeters::onEvent);
+        count(event);
     }
 
     @EventListener
     void started(PayloadApplicationEvent<ProcessHubEvent.ChildStarted> event) {
-        count(event, HubMeters::onEvent);
+        count(event);
     }
 
     @EventListener
     void restarted(PayloadApplicationEvent<ProcessHubEvent.ChildRestarted> event) {
-        count(event, HubMeters::onEvent);
+        count(event);
     }
 
     /**
      * Forward an event to its hub's meters. With several hubs, the event's source is the
      * hub ID.
      */
-    private <E> void count(PayloadApplicationEvent<E> event, BiConsumer<HubMeters, E> counting) {
+    private void count(PayloadApplicationEvent<? extends ProcessHubEvent> event) {
         Collection<HubMeters> all = this.hubs.values();
         HubMeters meters = (all.size() == 1) ? all.iterator().next() : this.hubs.get(event.getSource().toString());
         if (meters != null) {
-            counting.accept(meters, event.getPayload());
+            meters.onEvent(event.getPayload());
         }
     }
 
