@@ -41,6 +41,7 @@ import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.runtime.Arbiter;
@@ -75,7 +76,7 @@ public class TestHubs implements AutoCloseable {
 
     private Supplier<Arbiter> arbiter = () -> Arbiter.NONE;
 
-    private Function<StateStore, StateSettings> states = (store) -> new StateSettings(store, new JsonStateSerializer(),
+    private Function<StateStore, StateSettings> states = (store) -> TestStateSettings.of(store, new JsonStateSerializer(ValueJson.PLAIN),
             StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT);
 
     public TestHubs() {

@@ -29,11 +29,6 @@ public final class JsonStateSerializer implements StateSerializer {
 
     private final ValueJson json;
 
-    /** Create a serializer without any of the application's Jackson modules. */
-    public JsonStateSerializer() {
-        this(ValueJson.PLAIN);
-    }
-
     public JsonStateSerializer(ValueJson json) {
         this.json = json;
     }

@@ -3,7 +3,6 @@ package io.processhub.internal.state;
 import io.processhub.StateSerializer;
 import io.processhub.internal.Values;
 import io.processhub.internal.store.HubStores;
-import io.processhub.internal.store.StateStore;
 
 /**
  * Settings for persisting the state of a hub's children.
@@ -26,10 +25,6 @@ public record StateSettings(HubStores store, StateSerializer serializer, int max
     public StateSettings {
         Values.check(maxStateSize >= 1 && maxStateSize <= MAX_STATE_SIZE_LIMIT, "max-state-size", maxStateSize + "B",
                 "1B to 1GB");
-    }
-
-    public StateSettings(StateStore store, StateSerializer serializer, int maxStateSize, HandoverSettings handover) {
-        this(new HubStores(store), serializer, maxStateSize, handover, EntitySettings.DEFAULT, MessageSettings.DEFAULT);
     }
 
 }

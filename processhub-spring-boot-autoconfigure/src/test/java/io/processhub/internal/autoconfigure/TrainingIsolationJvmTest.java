@@ -24,6 +24,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.StateSerializer;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.support.TestJvm;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
@@ -168,7 +169,7 @@ class TrainingIsolationJvmTest {
 
         @Bean
         StateSerializer serializer() {
-            return reporting(StateSerializer.class, new JsonStateSerializer());
+            return reporting(StateSerializer.class, new JsonStateSerializer(ValueJson.PLAIN));
         }
 
         @Bean

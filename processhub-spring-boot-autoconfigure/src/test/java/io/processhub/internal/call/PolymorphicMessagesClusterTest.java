@@ -16,6 +16,7 @@ import io.processhub.ChildProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import org.jspecify.annotations.Nullable;
@@ -139,7 +140,7 @@ class PolymorphicMessagesClusterTest {
     @Test
     void sealedRecordsKeepTheirTypeInState() throws Exception {
         Type orders = ResolvableType.forClassWithGenerics(List.class, Order.class).getType();
-        JsonStateSerializer serializer = new JsonStateSerializer();
+        JsonStateSerializer serializer = new JsonStateSerializer(ValueJson.PLAIN);
         List<Order> state = List.of(new Buy(1), new Sell(2));
         assertThat(serializer.deserialize(serializer.serialize(state, orders), orders)).isEqualTo(state);
     }

@@ -14,12 +14,12 @@ import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.HandoverSettings;
-import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.time.MonotonicClock;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Replication.Factor;
@@ -29,6 +29,7 @@ import io.processhub.runtime.StoredState;
 import io.processhub.support.MemoryStateStore;
 import io.processhub.support.Tally;
 import io.processhub.support.TestChildTypes;
+import io.processhub.support.TestStateSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,7 @@ class ActingClaimTest {
     private final TestChildTypes workers = new TestChildTypes();
 
     private final Checkpoints checkpoints = new Checkpoints(
-            new StateSettings(this.store, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
+            TestStateSettings.of(this.store, new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT));
 
     private final MonotonicClock clock = new MonotonicClock();
 

@@ -21,6 +21,7 @@ import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
@@ -261,7 +262,7 @@ class LostLeaseTest {
         DurableStateStore durable = new DurableStateStore(new EmptyMap(), null,
                 new StateRows(this.rows, this.store, monitor, InstantSource.system()), null, monitor);
         return new Checkpoints(
-                new StateSettings(new HubStores(new EmptyMap(), durable, (_) -> true), new JsonStateSerializer(), 1000,
+                new StateSettings(new HubStores(new EmptyMap(), durable, (_) -> true), new JsonStateSerializer(ValueJson.PLAIN), 1000,
                         HandoverSettings.DEFAULT, EntitySettings.DEFAULT, MessageSettings.DEFAULT));
     }
 

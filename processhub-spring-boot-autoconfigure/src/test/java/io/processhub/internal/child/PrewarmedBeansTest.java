@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -31,7 +32,7 @@ class PrewarmedBeansTest {
     private final BlockingQueue<CoordinatorInput> signals = new LinkedBlockingQueue<>();
 
     private final PrewarmedBeans beans = new PrewarmedBeans(this.workers,
-            new StateCodec(new JsonStateSerializer(), 1000), this.signals::add,
+            new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 1000), this.signals::add,
             new ExecutionMonitor(ExecutionSettings.DEFAULT));
 
     private CoordinatorInput.ChildPrepared awaitPrepared() throws InterruptedException {

@@ -21,6 +21,7 @@ import io.processhub.support.H2Databases;
 import io.processhub.support.LocalTexts;
 import io.processhub.support.ReadOnlyStateStore;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestStateSettings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,7 @@ class RetentionSweepTest {
     private final Set<ChildKey> examined = ConcurrentHashMap.newKeySet();
 
     private RetentionSweep start(Duration latency, SharedTexts texts) {
-        StateSettings settings = new StateSettings(new Store(this.stored, latency), null, 1, null);
+        StateSettings settings = TestStateSettings.of(new Store(this.stored, latency), null, 1, null);
         return new RetentionSweep("cart", Duration.ofDays(1), new EntityMaintenance(settings, null), null, (key) -> {
             this.examined.add(key);
             return false;

@@ -25,6 +25,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.RepeatedFailures;
 import io.processhub.internal.message.ErasureHolds;
 import io.processhub.internal.message.SteppedTurn;
@@ -57,6 +58,7 @@ import io.processhub.support.LocalTexts;
 import io.processhub.support.MemoryStateStore;
 import io.processhub.support.Seeds;
 import io.processhub.support.TestChildTypes;
+import io.processhub.support.TestStateSettings;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,7 +88,7 @@ class ErasureSimulationTest {
     private static final ChildKey CHAT = EntityKeys.of("chat", "erased");
 
     private static final EntityMaintenance NO_ENTITIES = new EntityMaintenance(
-            new StateSettings(new MemoryStateStore(), new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT),
+            TestStateSettings.of(new MemoryStateStore(), new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT),
             new TestChildTypes());
 
     @Test
@@ -611,7 +613,7 @@ class ErasureSimulationTest {
                 DurableStateStore durable = new DurableStateStore(null, null,
                         new StateRows(null, database, monitor, InstantSource.system()), null, monitor);
                 Checkpoints checkpoints = new Checkpoints(new StateSettings(
-                        new HubStores(new MemoryStateStore(), durable, (_) -> true), new JsonStateSerializer(), 1000,
+                        new HubStores(new MemoryStateStore(), durable, (_) -> true), new JsonStateSerializer(ValueJson.PLAIN), 1000,
                         HandoverSettings.DEFAULT, EntitySettings.DEFAULT, MessageSettings.DEFAULT));
                 StateBinding.Child child = new StateBinding.Child("hub", CHAT, "chat", checkpoints,
                         new RepeatedFailures(), () -> {

@@ -20,9 +20,9 @@ import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.internal.state.HandoverSettings;
-import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateStore;
 import io.processhub.runtime.StoredState;
@@ -32,6 +32,7 @@ import io.processhub.support.TallyApi;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import io.processhub.support.TestStateSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,7 +123,7 @@ class CheckpointClusterTest {
         for (String key : keys) {
             byte[] bytes = get(store.open(new StateClaim(ChildKey.of(key), 0, 0))).bytes();
             counts.add((bytes == null) ? 0
-                    : ((Tally.Count) new JsonStateSerializer().deserialize(bytes, Tally.Count.class)).count());
+                    : ((Tally.Count) new JsonStateSerializer(ValueJson.PLAIN).deserialize(bytes, Tally.Count.class)).count());
         }
         return counts;
     }
@@ -264,7 +265,7 @@ class CheckpointClusterTest {
     void unresponsiveStoreDoesNotBlockStatelessChildren() throws Exception {
         MemoryStateStore slow = new MemoryStateStore();
         this.hubs.withStateSettings(
-                (store) -> new StateSettings(slow, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
+                (store) -> TestStateSettings.of(slow, new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT));
         TestMember member = this.hubs.join(this.behavior);
         for (int i = 0; i < 100; i++) {
             start(member, "t" + i);
@@ -288,7 +289,7 @@ class CheckpointClusterTest {
     @Test
     void restartOnSameMemberResumesFromUnwrittenCheckpoint() throws Exception {
         MemoryStateStore failing = new MemoryStateStore();
-        this.hubs.withStateSettings((store) -> new StateSettings(failing, new JsonStateSerializer(), 1000,
+        this.hubs.withStateSettings((store) -> TestStateSettings.of(failing, new JsonStateSerializer(ValueJson.PLAIN), 1000,
                 new HandoverSettings(Duration.ofMillis(50), HandoverSettings.OnFailure.STAY)));
         TestMember member = this.hubs.join(this.behavior);
         TallyApi tally = start(member, "a");

@@ -18,6 +18,7 @@ import io.processhub.ProcessHubEvent.HandoverDelivered;
 import io.processhub.ProcessHubEvent.HandoverOutcome;
 import io.processhub.ProcessHubEvent.MigrationDeferred;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.LogText;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.HandoverSettings.OnFailure;
@@ -28,6 +29,7 @@ import io.processhub.support.Tally;
 import io.processhub.support.TallyApi;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import io.processhub.support.TestStateSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,7 +65,7 @@ class HandoverClusterTest {
     }
 
     private void configureHandover(Duration wait, OnFailure onFailure) {
-        this.hubs.withStateSettings((store) -> new StateSettings(store, new JsonStateSerializer(),
+        this.hubs.withStateSettings((store) -> TestStateSettings.of(store, new JsonStateSerializer(ValueJson.PLAIN),
                 StateSettings.DEFAULT_MAX_STATE_SIZE, new HandoverSettings(wait, onFailure)));
     }
 
@@ -187,7 +189,7 @@ class HandoverClusterTest {
     @Test
     void childStaysWithItsStateWhenStoreWriteFails() throws Exception {
         MemoryStateStore failing = new MemoryStateStore();
-        this.hubs.withStateSettings((store) -> new StateSettings(failing, new JsonStateSerializer(), 1000,
+        this.hubs.withStateSettings((store) -> TestStateSettings.of(failing, new JsonStateSerializer(ValueJson.PLAIN), 1000,
                 new HandoverSettings(Duration.ofMillis(300), OnFailure.STAY)));
         TestMember first = counting();
         failing.fail(true);

@@ -17,6 +17,7 @@ import io.processhub.StartOptions;
 import io.processhub.distribution.Guided;
 import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.StateSettings;
@@ -30,6 +31,7 @@ import io.processhub.support.MemoryStateStore;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import io.processhub.support.TestStateSettings;
 import io.processhub.synchronization.PubSub;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -48,8 +50,8 @@ class LateCheckpointClusterTest {
 
     private static final ChildKey KEY = ChildKey.of("a");
 
-    private final Checkpoints checkpoints = new Checkpoints(new StateSettings(new MemoryStateStore(),
-            new JsonStateSerializer(), StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT));
+    private final Checkpoints checkpoints = new Checkpoints(TestStateSettings.of(new MemoryStateStore(),
+            new JsonStateSerializer(ValueJson.PLAIN), StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT));
 
     private final MonotonicClock clock = new MonotonicClock();
 

@@ -14,15 +14,16 @@ import io.processhub.Handover;
 import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.HandoverSettings;
-import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.state.TestStates;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.time.MonotonicClock;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.MemoryStateStore;
 import io.processhub.support.TestChildTypes;
+import io.processhub.support.TestStateSettings;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class UnreadableStateTest {
     private final MemoryStateStore store = new MemoryStateStore();
 
     private final Checkpoints checkpoints = new Checkpoints(
-            new StateSettings(this.store, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
+            TestStateSettings.of(this.store, new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT));
 
     /** Has only a private constructor, like a class that is created by a builder. */
     static final class Built {

@@ -69,7 +69,7 @@ class KotlinTypesTest {
 
     @Test
     void valueClassWithUntypedContentIsRejectedOnlyIfThatWouldChange() {
-        StateCodec states = new StateCodec(new JsonStateSerializer(), 1000);
+        StateCodec states = new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 1000);
         Object texts = KotlinTypeSamplesKt.getWrappedTexts();
         assertThat(states.read(KEY, "{\"wrapper\":[\"a\"]}".getBytes(StandardCharsets.UTF_8), Wrapping.class))
             .isEqualTo(texts);
@@ -124,8 +124,8 @@ class KotlinTypesTest {
         Type[] types = { type };
         Object[] values = { sample.getValue() };
         if (values[0] != null) {
-            check(sample, "state", () -> new StateCodec(new JsonStateSerializer(), 10_000).read(KEY,
-                    new StateCodec(new JsonStateSerializer(), 10_000).write(KEY, values[0], type), type));
+            check(sample, "state", () -> new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 10_000).read(KEY,
+                    new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 10_000).write(KEY, values[0], type), type));
         }
         // As in Java, the receiver gets a map for an object that is declared as Any.
         if (!type.getTypeName().contains("java.lang.Object")) {

@@ -165,7 +165,7 @@ class SealedSubtypesTest {
 
     private static void assertArrives(Object value, Type type) {
         Type[] types = { type };
-        StateCodec states = new StateCodec(new JsonStateSerializer(), 1000);
+        StateCodec states = new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 1000);
         ChildKey key = ChildKey.of("a");
         assertThat(states.read(key, states.write(key, value, type), type)).isEqualTo(value);
         assertThat(JSON.read(JSON.write(value, type), type)).isEqualTo(value);

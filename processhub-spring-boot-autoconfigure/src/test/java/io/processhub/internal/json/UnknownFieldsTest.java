@@ -302,11 +302,11 @@ class UnknownFieldsTest {
 
     private static String write(String stored, Object next) {
         return new String(codec().keepUnknownFields(KEY, stored.replace('\'', '"').getBytes(UTF_8),
-                new JsonStateSerializer().serialize(next, next.getClass()), next.getClass()), UTF_8);
+                new JsonStateSerializer(ValueJson.PLAIN).serialize(next, next.getClass()), next.getClass()), UTF_8);
     }
 
     private static StateCodec codec() {
-        return new StateCodec(new JsonStateSerializer(), 1000);
+        return new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 1000);
     }
 
     private static ChildTestKit start(String stored) {

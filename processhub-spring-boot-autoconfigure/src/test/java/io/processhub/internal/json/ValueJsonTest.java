@@ -55,7 +55,7 @@ class ValueJsonTest {
     @MethodSource("samples")
     void stateSurvivesRoundTrip(Field sample) {
         Object value = ValueSamples.value(sample);
-        StateCodec states = new StateCodec(new JsonStateSerializer(), 100_000);
+        StateCodec states = new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 100_000);
         ChildKey key = new ChildKey("a");
         Type type = sample.getGenericType();
         assertThat(states.read(key, states.write(key, value, type), type)).isEqualTo(value);

@@ -22,7 +22,6 @@ import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.HandoverSettings;
-import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.state.TestStates;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.StateClaim;
@@ -34,6 +33,7 @@ import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.support.MemoryStateStore;
 import io.processhub.support.TestChildTypes;
+import io.processhub.support.TestStateSettings;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +59,7 @@ class SlowStoreTest {
     private final MemoryStateStore store = new MemoryStateStore();
 
     private final Checkpoints checkpoints = new Checkpoints(
-            new StateSettings(this.store, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
+            TestStateSettings.of(this.store, new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT));
 
     private final ExecutionMonitor monitor = new ExecutionMonitor(new ExecutionSettings(1_000_000, 1_000_000,
             Duration.ofMillis(1), ExecutionSettings.OnBlocked.INTERRUPT, false, false, () -> {

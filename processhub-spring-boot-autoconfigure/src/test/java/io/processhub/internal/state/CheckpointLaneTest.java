@@ -10,9 +10,11 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.MemoryStateStore;
+import io.processhub.support.TestStateSettings;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +35,7 @@ class CheckpointLaneTest {
     private final MemoryStateStore store = new MemoryStateStore();
 
     private final Checkpoints checkpoints = new Checkpoints(
-            new StateSettings(this.store, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
+            TestStateSettings.of(this.store, new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT));
 
     private final AtomicBoolean allowed = new AtomicBoolean(true);
 

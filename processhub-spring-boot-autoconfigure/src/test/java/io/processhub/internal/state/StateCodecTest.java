@@ -25,6 +25,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.state.StateShapes.Animal;
 import io.processhub.internal.state.StateShapes.Box;
 import io.processhub.internal.state.StateShapes.Cash;
@@ -56,7 +57,7 @@ class StateCodecTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
 
-    private final StateCodec codec = new StateCodec(new JsonStateSerializer(), 1 << 20);
+    private final StateCodec codec = new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 1 << 20);
 
     private Object copy(Object state) {
         return this.codec.read(KEY, this.codec.write(KEY, state, state.getClass()), state.getClass());

@@ -14,6 +14,7 @@ import io.processhub.internal.child.ExecutionState;
 import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.RepeatedFailures;
 import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.mailbox.ChildIdentity;
@@ -34,6 +35,7 @@ import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.internal.type.EarlyContext;
 import io.processhub.support.MemoryStateStore;
+import io.processhub.support.TestStateSettings;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the state objects of one instance of a child, without a hub. */
@@ -61,8 +63,8 @@ public final class TestStates {
             Function<MailboxWork, ChildObserver.@Nullable EndCallback> observer) {
         StateBinding binding = new StateBinding(
                 new StateBinding.Child(
-                        "hub", key, "test", new Checkpoints(new StateSettings(new MemoryStateStore(),
-                                new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT)),
+                        "hub", key, "test", new Checkpoints(TestStateSettings.of(new MemoryStateStore(),
+                                new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT)),
                         new RepeatedFailures(), () -> {
                         }));
         return mailbox(binding, new ExecutionMonitor(ExecutionSettings.DEFAULT), active, returned, observer);
