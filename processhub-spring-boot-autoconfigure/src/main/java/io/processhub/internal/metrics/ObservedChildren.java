@@ -27,21 +27,13 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  * Child IDs and method names are high-cardinality values, so they appear in traces but
  * not in meters.
+ *
+ * @param registry supplies the observation registry on first use, so that creating a hub
+ * does not force that bean to be created
  */
-public final class ObservedChildren implements ChildObserver {
+public record ObservedChildren(Supplier<ObservationRegistry> registry) implements ChildObserver {
 
     private static final String RECEIVE = "receive";
-
-    private final Supplier<ObservationRegistry> registry;
-
-    /**
-     * Create an observer for the children of all hubs.
-     * @param registry supplies the observation registry on first use, so that creating a
-     * hub does not force that bean to be created
-     */
-    public ObservedChildren(Supplier<ObservationRegistry> registry) {
-        this.registry = registry;
-    }
 
     @Override
     public @Nullable EndCallback begin(String hubId, LifecycleStep step, ChildSpec spec) {
