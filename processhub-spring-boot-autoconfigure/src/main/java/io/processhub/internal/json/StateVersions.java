@@ -10,6 +10,7 @@ import java.util.Map;
 
 import io.processhub.StateVersion;
 import io.processhub.internal.ClassCache;
+import io.processhub.internal.Values;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -44,10 +45,7 @@ public final class StateVersions {
         this.migration = (declared != null && declared.migration() != StateVersion.Migration.class)
                 ? BeanUtils.instantiateClass(declared.migration()) : null;
         this.prefix = "{\"" + PROPERTY + "\":" + this.version;
-        if (this.version < 1) {
-            throw new IllegalArgumentException(
-                    "@StateVersion of " + type.getName() + ": " + this.version + " (expected: 1 or more)");
-        }
+        Values.check(this.version >= 1, "@StateVersion of " + type.getName(), this.version, "1 or more");
     }
 
     public static StateVersions of(Type type) {

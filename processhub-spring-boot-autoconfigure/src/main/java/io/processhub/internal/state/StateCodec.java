@@ -17,6 +17,8 @@ import io.processhub.internal.logging.FailureText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.util.Assert;
+
 /**
  * Serializes and deserializes the state of children, and enforces the maximum state size.
  */
@@ -155,11 +157,8 @@ public final class StateCodec {
      * @throws ChildStateException if the bytes cannot be read as the given type
      */
     public Object readWhole(ChildKey key, byte[] bytes, Type type) {
-        return read(key, bytes, type, true, (_, reading) -> {
-            if (!reading.unknown().isEmpty()) {
-                throw new IllegalStateException(describe(reading) + ". " + REMEDY);
-            }
-        });
+        return read(key, bytes, type, true,
+                (_, reading) -> Assert.state(reading.unknown().isEmpty(), () -> describe(reading) + ". " + REMEDY));
     }
 
     /**

@@ -30,6 +30,7 @@ import io.processhub.ChildPausedException;
 import io.processhub.HubNotRunningException;
 import io.processhub.IdempotencyConflictException;
 import io.processhub.internal.ClassCache;
+import io.processhub.internal.Values;
 import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.json.UntypedNumbers;
 import io.processhub.internal.json.ValueJson;
@@ -93,9 +94,7 @@ public final class ChildClient implements InvocationHandler {
      * is not a valid duration
      */
     public static <T> T of(Class<T> api, ChildKey key, CallOptions options, Caller calls, ValueJson json) {
-        if (!api.isInterface()) {
-            throw new IllegalArgumentException("api: " + api.getName() + " (expected: an interface)");
-        }
+        Values.check(api.isInterface(), "api", api.getName(), "an interface");
         return api.cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] { api },
                 new ChildClient(api, key, options, calls, json)));
     }
@@ -172,10 +171,7 @@ public final class ChildClient implements InvocationHandler {
             CallTimeout own = method.getAnnotation(CallTimeout.class);
             CallTimeout all = (own != null) ? own : api.getAnnotation(CallTimeout.class);
             Duration timeout = (all == null) ? TIMEOUT : DurationStyle.detectAndParse(all.value());
-            if (!timeout.isPositive()) {
-                throw new IllegalArgumentException(
-                        "@CallTimeout of " + method + ": " + timeout + " (expected: more than 0)");
-            }
+            Values.check(timeout.isPositive(), "@CallTimeout of " + method, timeout, "more than 0");
             return timeout;
         }
 
