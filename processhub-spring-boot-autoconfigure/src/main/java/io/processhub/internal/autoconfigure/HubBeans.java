@@ -45,6 +45,7 @@ import io.processhub.internal.hub.HubConfigSummary;
 import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.runtime.ChildTable;
@@ -416,8 +417,9 @@ public final class HubBeans {
             ReactiveTransactions.observe(this.factory);
         }
         types.warnAboutTransactions(store.database() != null);
-        return this.properties.toKeeping(store, this.application.serializer().getIfAvailable(types::stateSerializer),
-                clock(), types.names());
+        StateSerializer serializer = this.application.serializer()
+            .getIfAvailable(() -> new JsonStateSerializer(types.json()));
+        return this.properties.toKeeping(store, serializer, clock(), types.names());
     }
 
     /** An operation on a durable map includes a statement, and so has to outlast it. */

@@ -80,7 +80,7 @@ public final class JsonStateSerializer implements StateSerializer {
         }
         try {
             StateTrees trees = new StateTrees(this.json);
-            UnknownFields fields = findUnknown(tree(stored), reading, type, trees);
+            UnknownFields fields = findUnknown(this.json.exactTree(stored), reading, type, trees);
             JsonNode merged = trees.write(deserialize(next, type), type);
             fields.copyTo(merged);
             byte[] bytes = this.json.bytes(merged, JsonNode.class);
@@ -112,13 +112,14 @@ public final class JsonStateSerializer implements StateSerializer {
         Reading after = read(bytes, type, true);
         byte[] known = serialize(after.state(), type);
         // A name that is unknown to one class may be an alias in another.
-        Assert.state(JsonTrees.agree(tree(next), tree(known)), "they would change a field that this release has");
+        Assert.state(JsonTrees.agree(this.json.exactTree(next), this.json.exactTree(known)),
+                "they would change a field that this release has");
         after.unknown()
             .forEach((owner, names) -> Assert.state(before.unknown().getOrDefault(owner, Set.of()).containsAll(names),
                     () -> "they would move to another class, " + owner.getName()));
         try {
             if (!after.unknown().isEmpty()) {
-                findUnknown(tree(bytes), after, type, new StateTrees(this.json));
+                findUnknown(this.json.exactTree(bytes), after, type, new StateTrees(this.json));
             }
         }
         catch (IllegalStateException ex) {
@@ -127,10 +128,6 @@ public final class JsonStateSerializer implements StateSerializer {
                             + ex.getMessage(),
                     ex);
         }
-    }
-
-    private JsonNode tree(byte[] bytes) {
-        return this.json.exactTree(bytes);
     }
 
     /**

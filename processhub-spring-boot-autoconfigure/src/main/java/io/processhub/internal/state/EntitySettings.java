@@ -31,10 +31,6 @@ public record EntitySettings(InstantSource clock, int maxActive, Duration saveTi
                 saveTimeout, "more than 0, at most 1 hour");
     }
 
-    public EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout) {
-        this(clock, maxActive, saveTimeout, DEFAULT.maxConcurrentAlarms(), DEFAULT.maxMemory(), Duration.ZERO);
-    }
-
     /** Return whether the application has left the save timeout to the hub. */
     boolean hasDerivedSaveTimeout() {
         return this.takeoverGrace.isPositive();

@@ -246,9 +246,10 @@ public final class StandaloneChildRunner {
         }, alarm);
         this.states = new SingleStateStore(stored.isEmpty() ? null
                 : new StoredState(isEntity() ? EntityKeys.START_ID : START, 0, 1, stored.encode()));
+        EntitySettings entities = new EntitySettings(time, 1, EntitySettings.DEFAULT.saveTimeout(),
+                EntitySettings.DEFAULT.maxConcurrentAlarms(), EntitySettings.DEFAULT.maxMemory(), Duration.ZERO);
         Checkpoints checkpoints = new Checkpoints(new StateSettings(new HubStores(this.states), serializer,
-                StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT,
-                new EntitySettings(time, 1, EntitySettings.DEFAULT.saveTimeout()), MessageSettings.DEFAULT));
+                StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT, entities, MessageSettings.DEFAULT));
         ChildTypes types = new OneType(bean, argsType(bean.type(), spec.args()), new ArgsJson(this.json));
         this.host = ChildHost.standalone(types, checkpoints, lease, ROLES, this::onReturned);
         this.spec = spec.args(types.encode(spec));

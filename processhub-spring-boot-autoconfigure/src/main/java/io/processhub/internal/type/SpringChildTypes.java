@@ -17,8 +17,6 @@ import io.processhub.ChildSpecCustomizer;
 import io.processhub.HubProcess;
 import io.processhub.Json;
 import io.processhub.State;
-import io.processhub.StateSerializer;
-import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.EntityKeys;
@@ -312,11 +310,6 @@ public final class SpringChildTypes
     @Override
     public ValueJson json() {
         return this.args.json();
-    }
-
-    /** Return a state serializer that uses the same codec as arguments and messages. */
-    public StateSerializer stateSerializer() {
-        return new JsonStateSerializer(json());
     }
 
     @Override
