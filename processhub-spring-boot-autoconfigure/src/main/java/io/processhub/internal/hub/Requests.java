@@ -39,8 +39,14 @@ import io.processhub.internal.transaction.OperationOrder;
 import io.processhub.internal.type.ChildTypes;
 import org.slf4j.Logger;
 
-/** Validates the application's requests and posts them to the hub's loop. Thread-safe. */
-final class Requests {
+/**
+ * Validates the application's requests and posts them to the hub's loop. Thread-safe.
+ *
+ * @param moves the pending moves, whose result is the reason for a failure, if any
+ */
+record Requests(String hubId, RequestGate gate, ChildTypes types, HubStores stores, RegistryView view,
+        Consumer<CoordinatorInput> loop, PendingFutures<StartResult> starts, PendingFutures<StopResult> stops,
+        PendingFutures<UpdateResult> updates, PendingFutures<Optional<String>> moves) {
 
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -55,63 +61,14 @@ final class Requests {
 
     private static final Logger log = EscapingLogger.of(Requests.class);
 
-    private final String hubId;
-
-    private final RequestGate gate;
-
-    private final ChildTypes types;
-
-    private final HubStores stores;
-
-    private final RegistryView view;
-
-    private final Consumer<CoordinatorInput> loop;
-
-    private final PendingFutures<StartResult> starts;
-
-    private final PendingFutures<StopResult> stops;
-
-    private final PendingFutures<UpdateResult> updates;
-
-    private final PendingFutures<Optional<String>> moves;
-
     /**
      * Create an instance without pending requests.
      * @param executor completes the futures, and so runs the callers' callbacks
      */
     Requests(String hubId, RequestGate gate, ChildTypes types, HubStores stores, RegistryView view, Executor executor,
             Consumer<CoordinatorInput> loop) {
-        this.hubId = hubId;
-        this.gate = gate;
-        this.types = types;
-        this.stores = stores;
-        this.view = view;
-        this.loop = loop;
-        this.starts = new PendingFutures<>(executor);
-        this.stops = new PendingFutures<>(executor);
-        this.updates = new PendingFutures<>(executor);
-        this.moves = new PendingFutures<>(executor);
-    }
-
-    String hubId() {
-        return this.hubId;
-    }
-
-    PendingFutures<StartResult> starts() {
-        return this.starts;
-    }
-
-    PendingFutures<StopResult> stops() {
-        return this.stops;
-    }
-
-    PendingFutures<UpdateResult> updates() {
-        return this.updates;
-    }
-
-    /** Return the pending moves, whose result is the reason for a failure, if any. */
-    PendingFutures<Optional<String>> moves() {
-        return this.moves;
+        this(hubId, gate, types, stores, view, loop, new PendingFutures<>(executor), new PendingFutures<>(executor),
+                new PendingFutures<>(executor), new PendingFutures<>(executor));
     }
 
     void failAll(RuntimeException reason) {
