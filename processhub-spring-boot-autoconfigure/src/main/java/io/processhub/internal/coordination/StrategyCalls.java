@@ -34,40 +34,15 @@ import org.jspecify.annotations.Nullable;
  * call goes through a {@link StrategyGuard}, and invalid results are corrected. If a
  * strategy fails, durations fall back to the retry delay unless noted otherwise.
  */
-final class StrategyCalls {
-
-    private final LocalMember member;
-
-    private final RegistryView view;
-
-    private final Scoreboard scoreboard;
-
-    private final StrategyCache cache;
-
-    private final EffectiveSettings settings;
-
-    private final MigrationStrategy migration;
-
-    private final Duration retryDelay;
-
-    private final StrategyGuard distributionGuard;
-
-    private final StrategyGuard redundancyGuard;
-
-    private final StrategyGuard migrationGuard;
+record StrategyCalls(LocalMember member, RegistryView view, Scoreboard scoreboard, EffectiveSettings settings,
+        MigrationStrategy migration, Duration retryDelay, StrategyCache cache, StrategyGuard distributionGuard,
+        StrategyGuard redundancyGuard, StrategyGuard migrationGuard) {
 
     StrategyCalls(LocalMember member, RegistryView view, Scoreboard scoreboard, EffectiveSettings settings,
             MigrationStrategy migration, Duration retryDelay) {
-        this.member = member;
-        this.view = view;
-        this.scoreboard = scoreboard;
-        this.cache = new StrategyCache(member, view);
-        this.settings = settings;
-        this.migration = migration;
-        this.retryDelay = retryDelay;
-        this.distributionGuard = new StrategyGuard("distribution", member.outbox());
-        this.redundancyGuard = new StrategyGuard("redundancy", member.outbox());
-        this.migrationGuard = new StrategyGuard("migration", member.outbox());
+        this(member, view, scoreboard, settings, migration, retryDelay, new StrategyCache(member, view),
+                new StrategyGuard("distribution", member.outbox()), new StrategyGuard("redundancy", member.outbox()),
+                new StrategyGuard("migration", member.outbox()));
     }
 
     /** Return the number of replicas of a child. */
@@ -108,7 +83,9 @@ final class StrategyCalls {
     }
 
     private @Nullable Map<ChildKey, List<Member>> ownersAmong(List<Member> members, Collection<ChildSpec> specs) {
-        return owners(specs, placements(members));
+        DistributionContext context = placements(members);
+        return this.distributionGuard
+            .invoke(() -> known(this.settings.distribution().owners(specs, context), specs, context));
     }
 
     /** Return the owners that the children would have among the other proven members. */
@@ -137,11 +114,6 @@ final class StrategyCalls {
 
     private DistributionContext placements(List<Member> members) {
         return new Placements(members, copies(), this.view, this.scoreboard, this.cache);
-    }
-
-    private @Nullable Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
-        return this.distributionGuard
-            .invoke(() -> known(this.settings.distribution().owners(specs, context), specs, context));
     }
 
     /**
