@@ -65,7 +65,7 @@ final class HubRun {
                 : Coordination.of(setup, self, clock, firstNumber);
         this.setup = setup;
         this.member = MemberContext.of(setup, self, view, clock, firstNumber);
-        this.calling = new Calling(setup, this.member);
+        this.calling = Calling.of(setup, this.member);
         this.hosting = new Hosting(setup, this.member, this.calling);
         this.work = new PeriodicWork(setup, this.member, this.hosting, this.calling);
         this.erasures = new Erasures(this, setup, this.work.entities());
