@@ -17,15 +17,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the place of {@link Control} on a member that only calls. It has no coordinator,
- * and keeps a {@link WorkerView} up to date instead. Thread-safe.
+ * and keeps a {@link WorkerView} up to date instead. Its listener methods never block.
+ * Thread-safe.
+ *
+ * @param lost called with the reason if the cluster is lost permanently
  */
 record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hosting hosting, Calling calling,
-        Erasures erasures) implements Participation {
+        Erasures erasures, Consumer<String> lost) implements Participation, Cluster.Listener {
 
     @Override
-    public void start(@Nullable MemberId before, boolean waits, Consumer<String> lost) throws InterruptedException {
+    public void start(@Nullable MemberId before, boolean waits) throws InterruptedException {
         this.gate.open();
-        this.cluster.open(new Dispatcher(lost));
+        this.cluster.open(this);
         Polling.await(this.workers::isSettled, FIRST_SYNC_TIMEOUT);
     }
 
@@ -38,7 +41,8 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hos
         this.cluster.close();
     }
 
-    private void receive(Message message) {
+    @Override
+    public void received(Message message) {
         switch (message) {
             case ErasureMessage erasure -> this.erasures.receive(erasure);
             case EntityMessage entities -> this.hosting.entityRequests().directory().receive(entities);
@@ -65,49 +69,33 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hos
         }
     }
 
-    /** Routes the messages and membership changes of the cluster. Never blocks. */
-    private final class Dispatcher implements Cluster.Listener {
+    @Override
+    public void nodesChanged(String self, List<String> nodes) {
+        this.calling.notifications().nodesChanged(self, nodes);
+        this.hosting.delivery().cancellations().workersChanged(nodes);
+        this.workers.nodesChanged(self, nodes);
+    }
 
-        private final Consumer<String> lost;
+    @Override
+    public void repartitioning(boolean on) {
+    }
 
-        Dispatcher(Consumer<String> lost) {
-            this.lost = lost;
+    @Override
+    public void undelivered(Message message) {
+        if (message instanceof CallMessage.Calls undelivered) {
+            this.calling.calls().undelivered(undelivered);
         }
+    }
 
-        @Override
-        public void nodesChanged(String self, List<String> nodes) {
-            CallOnlyMember.this.calling.notifications().nodesChanged(self, nodes);
-            CallOnlyMember.this.hosting.delivery().cancellations().workersChanged(nodes);
-            CallOnlyMember.this.workers.nodesChanged(self, nodes);
-        }
+    @Override
+    public void absent(String node) {
+        this.calling.notifications().absent(node);
+        this.workers.absent(node);
+    }
 
-        @Override
-        public void repartitioning(boolean on) {
-        }
-
-        @Override
-        public void received(Message message) {
-            receive(message);
-        }
-
-        @Override
-        public void undelivered(Message message) {
-            if (message instanceof CallMessage.Calls undelivered) {
-                CallOnlyMember.this.calling.calls().undelivered(undelivered);
-            }
-        }
-
-        @Override
-        public void absent(String node) {
-            CallOnlyMember.this.calling.notifications().absent(node);
-            CallOnlyMember.this.workers.absent(node);
-        }
-
-        @Override
-        public void ended(String reason) {
-            this.lost.accept(reason);
-        }
-
+    @Override
+    public void ended(String reason) {
+        this.lost.accept(reason);
     }
 
 }

@@ -12,9 +12,9 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 
 /** Routes the messages and membership changes of the cluster. Never blocks. */
-record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Calling calling, StateMaintenance states,
-        SourceRefreshes refreshes, CallerUpdates callers, Erasures erasures, AddressWatch address,
-        Consumer<String> lost) implements Cluster.Listener {
+record ClusterEventDispatcher(HubView view, OperatorCommandRouter operatorCommands, StallReports stalls,
+        Hosting hosting, Calling calling, StateMaintenance states, SourceRefreshes refreshes, CallerUpdates callers,
+        Erasures erasures, AddressWatch address, Consumer<String> lost) implements Cluster.Listener {
 
     @Override
     public void anyNodeChanged(String self, List<String> nodes) {
@@ -49,12 +49,12 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
             case Message.Withdrawn withdrawn ->
                 withdrawn.hints().forEach(this.hosting.delivery().cancellations()::receive);
             case Message.PollWorker poll -> this.callers.receive(poll);
-            case Message.Stalls report -> this.control.stalls().receive(report);
+            case Message.Stalls report -> this.stalls.receive(report);
             case ErasureMessage erasure -> this.erasures.receive(erasure);
             case EntityMessage entities -> this.hosting.entityRequests().directory().receive(entities);
             case LimitMessage limited -> this.hosting.delivery().receive(limited);
             case CallMessage call -> this.calling.calls().receive(call);
-            case Message.Operate command -> this.control.operatorCommands().receive(command);
+            case Message.Operate command -> this.operatorCommands.receive(command);
             case Message.PollSource _, Message.SourcePolled _ -> this.refreshes.receive(message);
             default -> this.view.post(new CoordinatorInput.Received(message));
         }

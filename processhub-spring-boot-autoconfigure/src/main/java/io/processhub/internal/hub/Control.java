@@ -35,13 +35,7 @@ final class Control implements Participation {
 
     private final Hosting hosting;
 
-    private final Calling calling;
-
-    private final SourceRefreshes refreshes;
-
-    private final Erasures erasures;
-
-    private final AddressWatch address;
+    private final ClusterEventDispatcher dispatcher;
 
     private final Departure departure;
 
@@ -59,35 +53,36 @@ final class Control implements Participation {
     /** The size last passed to the {@link QuorumGuard}. Used only by the event loop. */
     private int guardedSize = -1;
 
+    /**
+     * Create an instance that has not started.
+     * @param lost called with the reason if the cluster is lost permanently
+     */
     Control(HubSetup setup, MemberContext member, Coordination coordination, Hosting hosting, Calling calling,
-            PeriodicWork work, SourceRefreshes refreshes, Erasures erasures, AddressWatch address) {
-        this.address = address;
-        this.erasures = erasures;
+            PeriodicWork work, SourceRefreshes refreshes, Erasures erasures, AddressWatch address,
+            Consumer<String> lost) {
         this.setup = setup;
         this.member = member;
         this.coordination = coordination;
         this.hosting = hosting;
-        this.calling = calling;
-        this.refreshes = refreshes;
         this.departure = new Departure(setup, member, hosting.drain(), this::keepCordon);
         this.operatorCommands = new OperatorCommandRouter(setup.hubId(), member.id(), coordination::members,
                 member.gate(), setup.cluster(), this::operate, member.executor());
         this.stalls = new StallReports(member.id(), coordination.coordinator(), hosting.threads(), setup.cluster());
         this.callers = new CallerUpdates(member, setup.cluster(), setup.types(), setup.states().messages());
         this.work = work;
+        this.dispatcher = new ClusterEventDispatcher(coordination, this.operatorCommands, this.stalls, hosting, calling,
+                work.states(), refreshes, this.callers, erasures, address, lost);
     }
 
     @Override
-    public void start(@Nullable MemberId before, boolean waits, Consumer<String> lost) throws InterruptedException {
+    public void start(@Nullable MemberId before, boolean waits) throws InterruptedException {
         if (waits) {
             this.awaitingApplication.set(true);
             this.coordination.post(new CoordinatorInput.Cordon(true));
         }
         this.coordination.post(new CoordinatorInput.CrashedPredecessors(this.coordination.voterFile().register()));
         this.member.gate().open();
-        this.setup.cluster()
-            .open(new ClusterEventDispatcher(this.coordination, this, this.hosting, this.calling, this.work.states(),
-                    this.refreshes, this.callers, this.erasures, this.address, lost));
+        this.setup.cluster().open(this.dispatcher);
         if (before != null) {
             // Mark this member's previous ID as departed. No other member reports that,
             // so its children would otherwise wait ten seconds for a takeover.

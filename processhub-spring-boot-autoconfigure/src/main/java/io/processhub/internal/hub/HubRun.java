@@ -73,16 +73,16 @@ final class HubRun {
         this.address = new AddressWatch(setup, this.member, this::end);
         this.participation = (view instanceof Coordination coordination)
                 ? new Control(setup, this.member, coordination, this.hosting, this.calling, this.work, refreshes,
-                        this.erasures, this.address)
+                        this.erasures, this.address, this::end)
                 : new CallOnlyMember(setup.cluster(), gate(), (WorkerView) view, this.hosting, this.calling,
-                        this.erasures);
+                        this.erasures, this::end);
     }
 
     /** See {@link Participation#start}. */
     void start(@Nullable MemberId before, boolean waits) throws InterruptedException {
         this.work.startCalling(this.address);
         try {
-            this.participation.start(before, waits, this::end);
+            this.participation.start(before, waits);
         }
         catch (RuntimeException | Error ex) {
             this.work.stop();

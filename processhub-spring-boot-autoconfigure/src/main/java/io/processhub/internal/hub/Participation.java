@@ -1,7 +1,6 @@
 package io.processhub.internal.hub;
 
 import java.time.Duration;
-import java.util.function.Consumer;
 
 import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +20,9 @@ sealed interface Participation permits Control, CallOnlyMember {
      * @param before the ID that this member had before the hub was restarted, or
      * {@code null} on the first start
      * @param waits whether to accept no children until the application is ready
-     * @param lost called with the reason if the cluster is lost permanently
      * @throws IllegalStateException if a hub with the same ID is already listening
      */
-    void start(@Nullable MemberId before, boolean waits, Consumer<String> lost) throws InterruptedException;
+    void start(@Nullable MemberId before, boolean waits) throws InterruptedException;
 
     /** Accept children, if only the application's startup has prevented that. */
     default void takeChildren() {
