@@ -67,8 +67,6 @@ final class CoordinatorParts {
 
     final ChildScan scan;
 
-    final FirstLoadRetries firstLoad;
-
     final Rebalancing rebalancing;
 
     final StalledChildren stalled;
@@ -164,7 +162,6 @@ final class CoordinatorParts {
                 this.quarantine);
         this.scan = new ChildScan(member, this.children, view, strategies, this.quorum.lease(),
                 this.migration::isMoving);
-        this.firstLoad = new FirstLoadRetries(member, retryDelay);
         this.stalled = new StalledChildren(member, this.children, this.registry, this.quorum, this.roles, this.limits);
         this.rebalancing = new Rebalancing(member, this.scan::isSettled, retryDelay);
     }

@@ -356,11 +356,8 @@ public final class HubCoordinator {
             case CoordinatorInput.MapResponse answered -> this.parts.mapResponses.onResponse(answered);
             case CoordinatorInput.MapFailed failed -> this.parts.mapResponses.failed(failed);
             case CoordinatorInput.MapRejected refused -> this.parts.mapResponses.onRejected(refused);
-            case CoordinatorInput.Scanned scanned -> {
-                this.parts.registry.synchronizer().scanned(scanned);
-                this.parts.firstLoad.scanned(scanned);
-            }
-            case CoordinatorInput.ScanFailed failed -> this.parts.firstLoad.failed(failed.scan());
+            case CoordinatorInput.Scanned scanned -> this.parts.registry.synchronizer().scanned(scanned);
+            case CoordinatorInput.ScanFailed failed -> this.parts.registry.synchronizer().scanFailed(failed.scan());
             case CoordinatorInput.ChildPrepared prepared -> this.parts.arrivals.prepared(prepared);
             case CoordinatorInput.WorkEnded ended -> this.parts.migration.onWorkEnded(ended);
             case CoordinatorInput.MoveRejected refused -> this.parts.migration.onMoveRejected(refused);

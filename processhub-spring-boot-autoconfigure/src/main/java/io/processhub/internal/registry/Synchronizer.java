@@ -58,6 +58,11 @@ public final class Synchronizer {
 
     private volatile boolean scannedAll;
 
+    /** The delay before a failed scan is repeated. */
+    private Duration rescanDelay;
+
+    private boolean rescanScheduled;
+
     Synchronizer(LocalMember member, RegistryUpdates updates, MapCalls calls, TombstoneRetention retention,
             SynchronizationCalls strategy, QuorumProtocol quorum, Duration retryDelay) {
         this.member = member;
@@ -68,6 +73,7 @@ public final class Synchronizer {
         this.strategy = strategy;
         this.quorum = quorum;
         this.retryDelay = retryDelay;
+        this.rescanDelay = retryDelay;
     }
 
     /**
@@ -202,6 +208,26 @@ public final class Synchronizer {
                 this.calls.add(new RegistryCommand.Purge(row.key(), row.epoch(), row.version()));
             }
         }
+    }
+
+    /**
+     * Repeat a failed scan until one has loaded all stored children, because they do not
+     * run before that. The delay doubles, so that a lasting outage is left to the
+     * periodic synchronization.
+     */
+    public void scanFailed(Effect.ScanMap scan) {
+        if (this.scannedAll || this.rescanScheduled) {
+            return;
+        }
+        this.rescanScheduled = true;
+        this.member.later(this.rescanDelay, () -> {
+            this.rescanScheduled = false;
+            if (!this.scannedAll) {
+                // The old limit for tombstones may no longer apply, so none expires.
+                this.member.outbox().add(new Effect.ScanMap(Instant.EPOCH, scan.others()));
+            }
+        });
+        this.rescanDelay = this.rescanDelay.multipliedBy(2);
     }
 
     /**
