@@ -183,14 +183,14 @@ public final class ChildThreads {
     }
 
     public void stop(Effect.StopChild stop) {
-        find(stop.key(), stop.epoch(), stop.incarnation()).ifPresent((incarnation) -> {
+        findTarget(stop).ifPresent((incarnation) -> {
             incarnation.stop(stop.orderly());
             watch(incarnation, Incarnation::isAlive, stop.epoch());
         });
     }
 
     public void changeClaim(Effect.ChangeClaim change) {
-        find(change.key(), change.epoch(), change.incarnation()).ifPresent((incarnation) -> {
+        findTarget(change).ifPresent((incarnation) -> {
             incarnation.claim().changeClaim(change.claim());
             log.debug("Child {} is now {} (epoch {}).", change.key(), change.claim().role(), change.claim().epoch());
         });
@@ -201,23 +201,22 @@ public final class ChildThreads {
      * which merges that state.
      */
     public void offerState(Effect.OfferState offer) {
-        find(offer.key(), offer.epoch(), offer.incarnation()).ifPresent(Incarnation::offerState);
+        findTarget(offer).ifPresent(Incarnation::offerState);
     }
 
     public void awaitWork(Effect.AwaitWork await) {
-        find(await.key(), await.epoch(), await.incarnation()).ifPresent((incarnation) -> incarnation.work()
+        findTarget(await).ifPresent((incarnation) -> incarnation.work()
             .await(() -> this.host
                 .signal(new CoordinatorInput.WorkEnded(await.key(), await.epoch(), await.incarnation()))));
     }
 
     public void resumeWork(Effect.ResumeWork resume) {
-        find(resume.key(), resume.epoch(), resume.incarnation())
-            .ifPresent((incarnation) -> incarnation.work().resume(resume.stays()));
+        findTarget(resume).ifPresent((incarnation) -> incarnation.work().resume(resume.stays()));
     }
 
     /** Pause an incarnation so that the child can move. */
     public void freeze(Effect.FreezeChild freeze) {
-        find(freeze.key(), freeze.epoch(), freeze.incarnation()).ifPresent((incarnation) -> incarnation.freezing()
+        findTarget(freeze).ifPresent((incarnation) -> incarnation.freezing()
             .begin(freeze, () -> watch(incarnation, (frozen) -> frozen.freezing().isPending(freeze), freeze.epoch())));
     }
 
@@ -226,8 +225,9 @@ public final class ChildThreads {
         return (entity != null) ? entity : this.running.get(key);
     }
 
-    private Optional<Incarnation> find(ChildKey key, long epoch, int number) {
-        return Optional.ofNullable(find(key)).filter((incarnation) -> incarnation.is(epoch, number));
+    private Optional<Incarnation> findTarget(Effect.ForInstance effect) {
+        return Optional.ofNullable(find(effect.key()))
+            .filter((incarnation) -> incarnation.is(effect.epoch(), effect.incarnation()));
     }
 
     /**

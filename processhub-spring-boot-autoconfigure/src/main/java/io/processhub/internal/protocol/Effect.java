@@ -130,12 +130,24 @@ public sealed interface Effect {
 
     }
 
+    /** An action on one instance of a child. It is ignored if that instance has ended. */
+    sealed interface ForInstance extends Effect {
+
+        ChildKey key();
+
+        /** Return the epoch under which the instance was started. */
+        long epoch();
+
+        int incarnation();
+
+    }
+
     /**
      * Let a child instance finish its running work before a move, and hold back work that
      * would delay the move further. Results in {@link CoordinatorInput.WorkEnded}, unless
      * the instance ends first.
      */
-    record AwaitWork(ChildKey key, long epoch, int incarnation) implements Effect {
+    record AwaitWork(ChildKey key, long epoch, int incarnation) implements ForInstance {
     }
 
     /**
@@ -144,7 +156,7 @@ public sealed interface Effect {
      * @param stays {@code false} if the instance only runs until its successor does, and
      * must not begin slow work
      */
-    record ResumeWork(ChildKey key, long epoch, int incarnation, boolean stays) implements Effect {
+    record ResumeWork(ChildKey key, long epoch, int incarnation, boolean stays) implements ForInstance {
     }
 
     /**
@@ -155,7 +167,7 @@ public sealed interface Effect {
      *
      * @param forced whether to proceed even if the child wants to defer the move
      */
-    record FreezeChild(ChildKey key, long epoch, int incarnation, boolean forced) implements Effect {
+    record FreezeChild(ChildKey key, long epoch, int incarnation, boolean forced) implements ForInstance {
     }
 
     /**
@@ -166,7 +178,7 @@ public sealed interface Effect {
      * @param orderly whether it may finish its I/O; {@code false} if it is no longer
      * permitted to run
      */
-    record StopChild(ChildKey key, long epoch, int incarnation, boolean orderly) implements Effect {
+    record StopChild(ChildKey key, long epoch, int incarnation, boolean orderly) implements ForInstance {
 
     }
 
@@ -175,7 +187,7 @@ public sealed interface Effect {
      *
      * @param epoch the epoch under which the instance was started
      */
-    record ChangeClaim(ChildKey key, long epoch, int incarnation, Claim claim) implements Effect {
+    record ChangeClaim(ChildKey key, long epoch, int incarnation, Claim claim) implements ForInstance {
     }
 
     /**
@@ -185,7 +197,7 @@ public sealed interface Effect {
      *
      * @param epoch the epoch under which the stopping instance was started
      */
-    record OfferState(ChildKey key, long epoch, int incarnation) implements Effect {
+    record OfferState(ChildKey key, long epoch, int incarnation) implements ForInstance {
     }
 
     /**

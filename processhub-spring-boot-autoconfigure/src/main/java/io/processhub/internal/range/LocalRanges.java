@@ -69,18 +69,7 @@ public final class LocalRanges {
                 signal(new CoordinatorInput.ChildPrepared(spec.key(), null));
                 yield true;
             }
-            case Effect.AwaitWork await ->
-                with(await.key(), (range) -> range.on(effect, await.epoch(), await.incarnation()));
-            case Effect.ResumeWork resume ->
-                with(resume.key(), (range) -> range.on(effect, resume.epoch(), resume.incarnation()));
-            case Effect.FreezeChild freeze ->
-                with(freeze.key(), (range) -> range.on(effect, freeze.epoch(), freeze.incarnation()));
-            case Effect.StopChild stop ->
-                with(stop.key(), (range) -> range.on(effect, stop.epoch(), stop.incarnation()));
-            case Effect.OfferState offer ->
-                with(offer.key(), (range) -> range.on(effect, offer.epoch(), offer.incarnation()));
-            case Effect.ChangeClaim change ->
-                with(change.key(), (range) -> range.on(effect, change.epoch(), change.incarnation()));
+            case Effect.ForInstance action -> with(action.key(), (range) -> range.on(action));
             case Effect.Limit limit -> with(limit.key(), (range) -> range.limit(limit));
             default -> false;
         };

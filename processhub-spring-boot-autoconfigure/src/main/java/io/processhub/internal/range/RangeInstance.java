@@ -235,12 +235,12 @@ final class RangeInstance {
     }
 
     /** Execute an action of the coordinator, without occupying its thread. */
-    void on(Effect effect, long epoch, int incarnation) {
-        if (epoch == this.start.claim().epoch() && incarnation == this.start.claim().incarnation()) {
+    void on(Effect.ForInstance effect) {
+        if (effect.epoch() == this.start.claim().epoch() && effect.incarnation() == this.start.claim().incarnation()) {
             this.closing.execute(effect, () -> post(false, () -> {
                 switch (effect) {
-                    case Effect.AwaitWork _ ->
-                        this.work.await(() -> forward(new CoordinatorInput.WorkEnded(key(), epoch, incarnation)));
+                    case Effect.AwaitWork _ -> this.work
+                        .await(() -> forward(new CoordinatorInput.WorkEnded(key(), effect.epoch(), effect.incarnation())));
                     case Effect.ResumeWork resume -> this.work.resume(resume.stays());
                     default -> this.range.on(effect, now());
                 }
