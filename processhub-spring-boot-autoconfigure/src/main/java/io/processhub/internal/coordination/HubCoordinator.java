@@ -234,17 +234,11 @@ public final class HubCoordinator {
         return Duration.ofMillis(this.parts.quorum.millisBeforeFinalRequest());
     }
 
-    /**
-     * Return whether starts and stops are currently rejected. May be called from any
-     * thread.
-     */
-    public boolean isRejectingRequests() {
-        return this.parts.quorum.status().isRejecting();
-    }
-
-    /** Return whether calls are currently rejected. May be called from any thread. */
-    public boolean isRejectingCalls() {
-        return this.parts.quorum.status().isRejectingCalls();
+    /** Return what the quorum currently restricts. May be called from any thread. */
+    public QuorumRestrictions restrictions() {
+        QuorumStatus status = this.parts.quorum.status();
+        return new QuorumRestrictions(status.isRejecting(), status.isRejectingCalls(), status.isAwaitingAbsentVoters(),
+                status.mayBeReplaced() && !this.ended, status.isCutOff() && !this.ended);
     }
 
     /**
@@ -255,27 +249,9 @@ public final class HubCoordinator {
         return this.parts.quorum.status().isQuorumAfterLeave(remaining);
     }
 
-    /**
-     * Return whether this member has just started, and has to wait for the timeout of
-     * voters that it cannot find. May be called from any thread.
-     */
-    public boolean isAwaitingAbsentVoters() {
-        return this.parts.quorum.status().isAwaitingAbsentVoters();
-    }
-
-    /** See {@link QuorumStatus#mayBeReplaced()}. */
-    public boolean mayBeReplaced() {
-        return this.parts.quorum.status().mayBeReplaced();
-    }
-
     /** Return whether a lost member may return. May be called from any thread. */
     public boolean missesMember() {
         return this.parts.registry.retention().missedMember();
-    }
-
-    /** See {@link QuorumStatus#isCutOff()}. */
-    public boolean isCutOff() {
-        return this.parts.quorum.status().isCutOff();
     }
 
     /**

@@ -103,7 +103,7 @@ final class CallerUpdates {
     private Message.WorkerStatus status() {
         return new Message.WorkerStatus(this.member.localMember(),
                 this.member.isReady() && this.member.view().isLoaded(), this.entityTypes.get(), this.childTypes.get(),
-                this.member.view().isRejectingCalls(), this.limits, this.member.view().sources(),
+                this.member.view().restrictions().rejectsCalls(), this.limits, this.member.view().sources(),
                 this.member.view().probation());
     }
 

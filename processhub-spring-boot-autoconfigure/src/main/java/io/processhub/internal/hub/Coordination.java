@@ -10,6 +10,7 @@ import io.processhub.MemberId;
 import io.processhub.Ownership;
 import io.processhub.Quorum;
 import io.processhub.internal.coordination.HubCoordinator;
+import io.processhub.internal.coordination.QuorumRestrictions;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.ProbationStatus;
@@ -101,33 +102,13 @@ record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership ownershi
     }
 
     @Override
-    public boolean isRejectingCalls() {
-        return this.coordinator.isRejectingCalls();
-    }
-
-    @Override
-    public boolean isRejectingRequests() {
-        return this.coordinator.isRejectingRequests();
-    }
-
-    @Override
-    public boolean isAwaitingAbsentVoters() {
-        return this.coordinator.isAwaitingAbsentVoters();
-    }
-
-    @Override
-    public boolean mayBeReplaced() {
-        return this.coordinator.mayBeReplaced() && !hasEnded();
+    public QuorumRestrictions restrictions() {
+        return this.coordinator.restrictions();
     }
 
     @Override
     public boolean missesMember() {
         return this.coordinator.missesMember();
-    }
-
-    @Override
-    public boolean isCutOff() {
-        return this.coordinator.isCutOff() && !hasEnded();
     }
 
     @Override

@@ -178,7 +178,7 @@ final class HubRun {
      * Return whether this member's database may be a former primary with outdated states.
      */
     boolean doubtsDatabase() {
-        return view().mayBeReplaced() && gate().isListening() && this.member.lease().isExpired();
+        return view().restrictions().mayBeReplaced() && gate().isListening() && this.member.lease().isExpired();
     }
 
     /**

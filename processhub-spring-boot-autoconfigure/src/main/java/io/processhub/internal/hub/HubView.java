@@ -8,6 +8,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Ownership;
 import io.processhub.Quorum;
+import io.processhub.internal.coordination.QuorumRestrictions;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.ProbationStatus;
@@ -53,30 +54,10 @@ interface HubView extends ChildSources.Coordinator {
 
     Quorum quorum();
 
-    boolean isRejectingCalls();
-
-    /** Return whether starts and stops are rejected for lack of a quorum. */
-    default boolean isRejectingRequests() {
-        return false;
-    }
-
-    /** Return whether this member waits for the timeout of voters that it cannot find. */
-    default boolean isAwaitingAbsentVoters() {
-        return false;
-    }
-
-    /** Return whether this member needs a valid lease to trust its database. */
-    default boolean mayBeReplaced() {
-        return false;
-    }
+    QuorumRestrictions restrictions();
 
     /** Return whether a member has disappeared, and may return. */
     default boolean missesMember() {
-        return false;
-    }
-
-    /** Return whether this voter has neither all votes nor a commit of the arbiter. */
-    default boolean isCutOff() {
         return false;
     }
 

@@ -656,12 +656,12 @@ public final class LocalHub implements Hub {
      * voters that it cannot find.
      */
     public boolean isAwaitingAbsentVoters() {
-        return this.run.view().isAwaitingAbsentVoters();
+        return this.run.view().restrictions().awaitsAbsentVoters();
     }
 
     /** Return whether this voter has neither all votes nor a commit of the arbiter. */
     public boolean isCutOff() {
-        return this.run.view().isCutOff();
+        return this.run.view().restrictions().cutOff();
     }
 
     /** Make a thread's requests wait for those voters, or pass {@code null} for none. */

@@ -156,10 +156,10 @@ final class RequestGate {
     }
 
     private void requireQuorum() {
-        if (Thread.currentThread() == this.startupThread && this.view.isAwaitingAbsentVoters()) {
+        if (Thread.currentThread() == this.startupThread && this.view.restrictions().awaitsAbsentVoters()) {
             awaitFirstQuorum();
         }
-        if (this.view.isRejectingRequests()) {
+        if (this.view.restrictions().rejectsRequests()) {
             throw new NoQuorumException(this.hubId, this.view.quorum());
         }
     }
@@ -170,7 +170,7 @@ final class RequestGate {
             if (!this.open) {
                 throw closed();
             }
-            if (this.view.isRejectingCalls()) {
+            if (this.view.restrictions().rejectsCalls()) {
                 throw new NoQuorumException(this.hubId, this.view.quorum());
             }
             return;
@@ -179,7 +179,7 @@ final class RequestGate {
         // to run them.
         if (this.open || !this.callable || !hasRemainingMembers()) {
             requireOpen();
-            if (this.view.isRejectingCalls()) {
+            if (this.view.restrictions().rejectsCalls()) {
                 requireQuorum();
             }
         }

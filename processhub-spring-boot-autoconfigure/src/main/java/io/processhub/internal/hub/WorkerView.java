@@ -22,6 +22,7 @@ import io.processhub.ProcessHubException;
 import io.processhub.Quorum;
 import io.processhub.Role;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.coordination.QuorumRestrictions;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LocalMember;
@@ -241,10 +242,10 @@ final class WorkerView implements HubView {
         return !current.isEmpty() && current.stream().noneMatch((worker) -> worker.node().equals(node));
     }
 
-    /** Return whether every worker would reject a call. */
+    /** Only calls are restricted, and only if every worker would reject them. */
     @Override
-    public boolean isRejectingCalls() {
-        return this.rejecting;
+    public QuorumRestrictions restrictions() {
+        return new QuorumRestrictions(false, this.rejecting, false, false, false);
     }
 
     @Override

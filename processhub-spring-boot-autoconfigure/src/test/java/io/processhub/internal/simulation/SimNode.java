@@ -249,7 +249,7 @@ final class SimNode {
     }
 
     boolean isCutOff() {
-        return this.coordinator.isCutOff();
+        return this.coordinator.restrictions().cutOff();
     }
 
     Quorum quorum() {
