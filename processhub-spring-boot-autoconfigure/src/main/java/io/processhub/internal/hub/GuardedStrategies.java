@@ -1,14 +1,10 @@
 package io.processhub.internal.hub;
 
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.processhub.ChildKey;
-import io.processhub.ChildSpec;
-import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.LoadSampling;
 import io.processhub.Member;
@@ -17,6 +13,7 @@ import io.processhub.MigrationStrategy;
 import io.processhub.RedundancyStrategy;
 import io.processhub.Role;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.protocol.DelegatingDistribution;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.StrategyGuard;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +25,7 @@ import org.slf4j.Logger;
  * returned, so that children and the hub can still start. Methods that compute owners
  * propagate failures to the caller.
  */
-record GuardedStrategies(EffectiveSettings settings) implements DistributionStrategy, RedundancyStrategy {
+record GuardedStrategies(EffectiveSettings settings) implements DelegatingDistribution, RedundancyStrategy {
 
     private static final Logger log = EscapingLogger.of(GuardedStrategies.class);
 
@@ -50,33 +47,18 @@ record GuardedStrategies(EffectiveSettings settings) implements DistributionStra
     }
 
     @Override
-    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
-        return distribution().owners(specs, members, copies);
-    }
-
-    @Override
-    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
-        return distribution().owners(specs, context);
-    }
-
-    @Override
-    public Map<ChildKey, String> refusals(Collection<ChildSpec> specs, DistributionContext context) {
-        return distribution().refusals(specs, context);
-    }
-
-    @Override
-    public boolean trustsCaller() {
-        return distribution().trustsCaller();
+    public DistributionStrategy strategy() {
+        return this.settings.distribution();
     }
 
     @Override
     public Map<MemberId, Double> shares(List<Member> members) {
-        return SHARES.invoke(() -> distribution().shares(members), Map.of());
+        return SHARES.invoke(() -> strategy().shares(members), Map.of());
     }
 
     @Override
     public @Nullable LoadSampling loadSampling() {
-        return LOAD.invoke(() -> Optional.ofNullable(distribution().loadSampling()), Optional.<LoadSampling>empty())
+        return LOAD.invoke(() -> Optional.ofNullable(strategy().loadSampling()), Optional.<LoadSampling>empty())
             .orElse(null);
     }
 
@@ -98,10 +80,6 @@ record GuardedStrategies(EffectiveSettings settings) implements DistributionStra
     @Override
     public boolean signals(Role role) {
         return ROLES.invoke(() -> this.settings.signals(role), false);
-    }
-
-    private DistributionStrategy distribution() {
-        return this.settings.distribution();
     }
 
     private RedundancyStrategy redundancy() {

@@ -26,11 +26,6 @@ record ReplicaCountDistribution(DistributionStrategy strategy,
         ToIntBiFunction<ChildSpec, Integer> copies) implements DelegatingDistribution {
 
     @Override
-    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
-        return this.strategy.owners(specs, members, copies);
-    }
-
-    @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
         return perNumber(specs, context, this.strategy::owners);
     }

@@ -100,9 +100,4 @@ public record ZoneAwareDistribution(DistributionStrategy strategy) implements De
         return member.labels().getOrDefault(LABEL, "");
     }
 
-    @Override
-    public Map<ChildKey, String> refusals(Collection<ChildSpec> specs, DistributionContext context) {
-        return this.strategy.refusals(specs, context);
-    }
-
 }
