@@ -87,7 +87,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
         this.threads = new ChildThreads(createHost(monitor, calling.progress()), member.scheduler(),
                 locator::isClaimed);
         this.drain = new Drain(setup.hubId(), member.id(), member.view().records(), this.threads, this.runningWork,
-                setup.cluster(), this::isQuiet);
+                setup.cluster(), this.incoming::isQuiet);
         SortedRecords sorted = new SortedRecords(member.view().records());
         this.entityRequests = createEntityRequests(rules, sorted, calling.starts());
         this.registry = new StatusOverlayRegistry(member.id(), member.view().records(), sorted, this.threads,
@@ -118,10 +118,6 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
         return new EntityRequests(this.member.locator(), this.member.requests(), ranges,
                 new EntityDirectory(rules, sorted, ranges, this.threads, events, this.setup.cluster()), reactivation,
                 starts);
-    }
-
-    private boolean isQuiet() {
-        return this.incoming.isQuiet();
     }
 
     @Override

@@ -6,7 +6,6 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.processhub.LoadSampling;
 import io.processhub.internal.distribution.LoadAverage;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -15,8 +14,11 @@ import org.slf4j.Logger;
 
 /**
  * Samples the load of this JVM and posts it to the hub's loop.
+ *
+ * @param children supplies the relative number of children on this member, which is 0.5
+ * if it equals the average
  */
-final class LoadMeter {
+record LoadMeter(LoadAverage average, DoubleSupplier children, Consumer<CoordinatorInput> signals) {
 
     private static final Logger log = EscapingLogger.of(LoadMeter.class);
 
@@ -25,23 +27,6 @@ final class LoadMeter {
      * of the JVM's scheduler.
      */
     private static final int FULL_QUEUE = 10;
-
-    private final LoadAverage average;
-
-    private final DoubleSupplier children;
-
-    private final Consumer<CoordinatorInput> signals;
-
-    /**
-     * Create a meter.
-     * @param children supplies the relative number of children on this member, which is
-     * 0.5 if it equals the average
-     */
-    LoadMeter(LoadSampling sampling, DoubleSupplier children, Consumer<CoordinatorInput> signals) {
-        this.average = new LoadAverage(sampling);
-        this.children = children;
-        this.signals = signals;
-    }
 
     void measure() {
         try {

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import io.processhub.LoadSampling;
 import io.processhub.Member;
 import io.processhub.internal.child.ChildHost;
+import io.processhub.internal.distribution.LoadAverage;
 import io.processhub.internal.entity.AlarmStatus;
 import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.entity.Entities;
@@ -207,13 +208,12 @@ final class PeriodicWork {
         HubView view = this.member.view();
         start(callers.job());
         start(Job.every(StallReports.INTERVAL, "report blocked and stalled children", stalls::report));
-        ScheduleReconciler schedules = new ScheduleReconciler(this.member.self().application(), view::members,
-                view.records(), this.member.requests(), this.member::isReady);
+        ScheduleReconciler schedules = new ScheduleReconciler(this.member);
         startWhen(schedules::isNeeded, Job.every(HALF_SECOND, "start schedules", schedules));
         LoadSampling sampling = view.ownership().distribution().loadSampling();
         if (sampling != null) {
             start(Job.every(sampling.interval(), "measure the load",
-                    new LoadMeter(sampling, this::shareOfChildren, view::post)::measure));
+                    new LoadMeter(new LoadAverage(sampling), this::shareOfChildren, view::post)::measure));
         }
     }
 

@@ -3,8 +3,6 @@ package io.processhub.internal.hub;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
@@ -25,13 +23,9 @@ final class ScheduleReconciler implements Runnable {
 
     private static final Logger log = EscapingLogger.of(ScheduleReconciler.class);
 
-    private final Supplier<List<Member>> members;
+    private final MemberContext context;
 
     private final RegistryView registry;
-
-    private final Requests requests;
-
-    private final BooleanSupplier ready;
 
     private final List<ChildSpec> declared;
 
@@ -39,12 +33,10 @@ final class ScheduleReconciler implements Runnable {
 
     private CompletableFuture<?> request = CompletableFuture.completedFuture(null);
 
-    ScheduleReconciler(Member.Application application, Supplier<List<Member>> members, RegistryView registry,
-            Requests requests, BooleanSupplier ready) {
-        this.members = members;
-        this.registry = registry;
-        this.requests = requests;
-        this.ready = ready;
+    ScheduleReconciler(MemberContext context) {
+        this.context = context;
+        this.registry = context.view().records();
+        Member.Application application = context.self().application();
         this.declared = application.types()
             .stream()
             .filter(ScheduleKeys::isSchedule)
@@ -58,16 +50,16 @@ final class ScheduleReconciler implements Runnable {
 
     @Override
     public void run() {
-        if (!this.request.isDone() || !this.ready.getAsBoolean()) {
+        if (!this.request.isDone() || !this.context.isReady()) {
             return;
         }
-        List<Member> members = this.members.get();
+        List<Member> members = this.context.view().members();
         List<ChildSpec> missing = this.declared.stream()
             .filter((spec) -> this.registry.find(spec.key()).isEmpty()
                     && members.stream().anyMatch((member) -> member.isUp() && member.knows(spec.type())))
             .toList();
         if (!missing.isEmpty()) {
-            this.request = this.requests.activate(missing);
+            this.request = this.context.requests().activate(missing);
         }
         logDormant(members);
     }
