@@ -680,7 +680,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     private void openRoles(Object bean) {
         if (bean instanceof RoleAware aware) {
-            this.roles.open((RoleAware) (role) -> {
+            this.roles.open((role) -> {
                 try (Execution _ = enter(Kind.ROLE_CHANGE, "onRole")) {
                     aware.onRole(role);
                 }

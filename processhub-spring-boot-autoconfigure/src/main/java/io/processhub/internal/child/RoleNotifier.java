@@ -69,14 +69,12 @@ final class RoleNotifier {
     /**
      * Deliver the queued notifications to the newly created bean on the current thread.
      */
-    void open(Object bean) {
-        if (bean instanceof RoleAware aware) {
-            synchronized (this) {
-                this.child = aware;
-                this.notifyingThread = Thread.currentThread();
-            }
-            deliverAll();
+    void open(RoleAware bean) {
+        synchronized (this) {
+            this.child = bean;
+            this.notifyingThread = Thread.currentThread();
         }
+        deliverAll();
     }
 
     private void deliverAll() {

@@ -7,7 +7,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.processhub.ChildKey;
 import io.processhub.Role;
-import io.processhub.RoleAware;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +27,7 @@ class RoleSignalsTest {
         RoleNotifier signals = signals();
         signals.add(Role.PASSIVE);
         signals.add(Role.ACTIVE);
-        signals.open((RoleAware) this.delivered::add);
+        signals.open(this.delivered::add);
         assertThat(this.delivered).containsExactly(Role.PASSIVE, Role.ACTIVE);
         signals.add(Role.PASSIVE);
         signals.add(Role.ACTIVE);
@@ -41,7 +40,7 @@ class RoleSignalsTest {
         RoleNotifier signals = new RoleNotifier(ChildKey.of("k"), "hub/k#1", (role) -> role == Role.ACTIVE);
         signals.add(Role.PASSIVE);
         signals.add(Role.ACTIVE);
-        signals.open((RoleAware) this.delivered::add);
+        signals.open(this.delivered::add);
         assertThat(this.delivered).containsExactly(Role.ACTIVE);
     }
 
@@ -49,7 +48,7 @@ class RoleSignalsTest {
     void deliveryContinuesAfterCallbackThrows() {
         RoleNotifier signals = signals();
         signals.add(Role.PASSIVE);
-        signals.open((RoleAware) (role) -> {
+        signals.open((role) -> {
             this.delivered.add(role);
             throw new IllegalStateException("no");
         });
@@ -62,7 +61,7 @@ class RoleSignalsTest {
         RoleNotifier signals = signals();
         AtomicInteger inside = new AtomicInteger();
         CountDownLatch begun = new CountDownLatch(1);
-        signals.open((RoleAware) (role) -> {
+        signals.open((role) -> {
             assertThat(inside.incrementAndGet()).isEqualTo(1);
             begun.countDown();
             try {
