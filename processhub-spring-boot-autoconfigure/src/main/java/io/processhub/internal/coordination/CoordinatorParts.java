@@ -11,6 +11,7 @@ import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.OwnerStrategies;
+import io.processhub.internal.protocol.WorkQueue;
 import io.processhub.internal.quorum.GrantConsumer;
 import io.processhub.internal.quorum.LeaseTimes;
 import io.processhub.internal.quorum.QuorumProtocol;
@@ -159,7 +160,7 @@ final class CoordinatorParts {
         this.requests = new OpenRequests(member, this.registry, this.moveRequests, this.stops, this.lateStarts,
                 this.starts, this.startHandler, this.updates, this.pauses);
         this.reconciler = new Reconciler(member, this.children, this.registry, this.quorum, this.requests, localClaims,
-                this.quarantine);
+                this.quarantine, new WorkQueue());
         this.scan = new ChildScan(member, this.children, view, strategies, this.quorum.lease(),
                 this.migration::isMoving);
         this.stalled = new StalledChildren(member, this.children, this.registry, this.quorum, this.roles, this.limits);

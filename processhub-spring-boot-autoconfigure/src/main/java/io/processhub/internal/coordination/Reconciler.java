@@ -1,13 +1,12 @@
 package io.processhub.internal.coordination;
 
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Outbox;
+import io.processhub.internal.protocol.WorkQueue;
 import io.processhub.internal.quorum.QuorumProtocol;
 import io.processhub.internal.registry.Registry;
 
@@ -19,36 +18,11 @@ import io.processhub.internal.registry.Registry;
  * <p>
  * This class takes the queued children in rounds, while the quorum permits decisions. It
  * passes each child to {@link OpenRequests} first, and then to {@link ClaimReconciler}.
+ *
+ * @param postponed the children to check when this member may make decisions again
  */
-final class Reconciler {
-
-    private final LocalMember member;
-
-    private final LocalChildren children;
-
-    private final Registry registry;
-
-    private final QuorumProtocol quorum;
-
-    private final OpenRequests requests;
-
-    private final ClaimReconciler localClaims;
-
-    private final Quarantine quarantine;
-
-    /** The children to check when this member may make decisions again. */
-    private final Set<ChildKey> postponed = new LinkedHashSet<>();
-
-    Reconciler(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum,
-            OpenRequests requests, ClaimReconciler localClaims, Quarantine quarantine) {
-        this.member = member;
-        this.children = children;
-        this.registry = registry;
-        this.quorum = quorum;
-        this.requests = requests;
-        this.localClaims = localClaims;
-        this.quarantine = quarantine;
-    }
+record Reconciler(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum,
+        OpenRequests requests, ClaimReconciler localClaims, Quarantine quarantine, WorkQueue postponed) {
 
     /**
      * Reconcile at most one batch of queued children and send the resulting commands.
@@ -58,8 +32,7 @@ final class Reconciler {
         boolean undecided = this.member.rejoining().isPending() || this.quorum.status().isSuspended()
                 || this.member.isAddressLost();
         if (!undecided && !this.postponed.isEmpty()) {
-            this.member.work().soon(this.postponed);
-            this.postponed.clear();
+            this.member.work().soon(this.postponed.take(Integer.MAX_VALUE));
         }
         List<ChildKey> keys = this.member.work().take(limit);
         keys.forEach(this.requests.starts()::recordChanged);
@@ -116,7 +89,7 @@ final class Reconciler {
 
     /** Decide nothing yet, but end a child that another member has taken over. */
     private void postpone(ChildKey key) {
-        this.postponed.add(key);
+        this.postponed.soon(key);
         ChildRecord row = this.registry.view().get(key);
         LocalChild child = this.children.get(key);
         if (row != null && child != null && row.claimOf(this.member.self()) == null && child.isRunningOrFreezing()) {
