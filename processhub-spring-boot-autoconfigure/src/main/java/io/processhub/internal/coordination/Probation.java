@@ -54,6 +54,8 @@ final class Probation {
 
     private final SourceTrials sources;
 
+    private final Map<String, CoordinatorInput.SourceTried> triedSources = new HashMap<>();
+
     private final Map<String, TypeTrials> types = new TreeMap<>();
 
     /**
@@ -147,7 +149,7 @@ final class Probation {
 
     private @Nullable ProbationStatus advance(List<Member> proven) {
         boolean blocked = this.settings.areMovesPaused() || proven.stream().noneMatch(Member::isUp);
-        Map<String, ProbationStatus> doubted = this.sources.objections(proven);
+        Map<String, ProbationStatus> doubted = this.sources.objections(proven, this.triedSources);
         this.doubtedSources = doubted.keySet();
         List<ProbationStatus> objections = new ArrayList<>(doubted.values());
         this.types.forEach((type, trials) -> (blocked ? trials.block() : trials.advance(offered(type)))
@@ -191,7 +193,7 @@ final class Probation {
     }
 
     void receive(CoordinatorInput.SourceTried result) {
-        this.sources.receive(result);
+        this.triedSources.put(result.source(), result);
     }
 
     /** Share the results of a member that has joined with the same version. */

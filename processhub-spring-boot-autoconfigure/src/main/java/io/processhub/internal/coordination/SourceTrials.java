@@ -1,7 +1,6 @@
 package io.processhub.internal.coordination;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,36 +16,23 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the sources of an unproven member with those of the proven members. */
-final class SourceTrials {
+record SourceTrials(LocalMember member, RegistryView view) {
 
-    private final LocalMember member;
-
-    private final RegistryView view;
-
-    private final Map<String, CoordinatorInput.SourceTried> results = new HashMap<>();
-
-    SourceTrials(LocalMember member, RegistryView view) {
-        this.member = member;
-        this.view = view;
-    }
-
-    void receive(CoordinatorInput.SourceTried result) {
-        this.results.put(result.source(), result);
-    }
-
-    /** Return why sources keep this member unready, by name. */
-    Map<String, ProbationStatus> objections(List<Member> proven) {
+    /**
+     * Return why sources keep this member unready, by name.
+     * @param results the latest trial of each source on this member
+     */
+    Map<String, ProbationStatus> objections(List<Member> proven, Map<String, CoordinatorInput.SourceTried> results) {
         Map<String, ProbationStatus> objections = new TreeMap<>();
         for (String source : this.member.membership().self().application().sources()) {
             if (proven.stream().anyMatch((other) -> other.application().sources().contains(source))) {
-                objections.compute(source, (_, _) -> objection(source));
+                objections.compute(source, (_, _) -> objection(source, results.get(source)));
             }
         }
         return objections;
     }
 
-    private @Nullable ProbationStatus objection(String source) {
-        CoordinatorInput.SourceTried result = this.results.get(source);
+    private @Nullable ProbationStatus objection(String source, CoordinatorInput.@Nullable SourceTried result) {
         SourceStatus elsewhere = this.member.membership().sources().getOrDefault(source, SourceStatus.NONE);
         if ((result == null || result.failure() != null) && elsewhere.failedPolls() > 0) {
             return null;
