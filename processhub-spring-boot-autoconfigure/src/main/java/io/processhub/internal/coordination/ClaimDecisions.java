@@ -2,16 +2,11 @@ package io.processhub.internal.coordination;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
@@ -23,69 +18,20 @@ import io.processhub.internal.registry.MapCalls;
  * Decides whether to take, transfer or free the claims on a child, based on its owners
  * (the members that the distribution strategy selects). Children are queued and decided
  * in batches, with one strategy call per batch.
+ *
+ * @param freeClaimDelay the time allowed for the new owners to announce a takeover from a
+ * departed member. After that, the oldest member removes the departed member's claim.
+ * @param undecided the records that are queued for the next {@link #round()}
+ * @param underReplicated the further checks of children that lack replicas
  */
-final class ClaimDecisions {
-
-    private final LocalMember member;
-
-    private final LocalChildren children;
-
-    private final MapCalls calls;
-
-    private final StrategyCalls strategies;
-
-    private final Roles roles;
-
-    private final Duration retryDelay;
-
-    /**
-     * The time allowed for the new owners to announce a takeover from a departed member.
-     * After that, the oldest member removes the departed member's claim.
-     */
-    private final Duration freeClaimDelay;
-
-    private final Claims claims;
-
-    private final Promotions promotions;
-
-    private final RoleMoves roleMoves;
-
-    private final Migration migration;
-
-    private final MoveRequests moveRequests;
-
-    private final RestoredChildren restored;
-
-    private final Restarts restarts;
-
-    /** The records that are queued for the next {@link #round()}. */
-    private final Map<ChildKey, ChildRecord> undecided = new LinkedHashMap<>();
-
-    /** Children that lack replicas and are already scheduled for another check. */
-    private final Set<ChildKey> underReplicated = new HashSet<>();
-
-    ClaimDecisions(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
-            Claims claims, Promotions promotions, Migration migration, MoveRequests moveRequests,
-            RestoredChildren restored, Restarts restarts, Duration retryDelay, Duration freeClaimDelay) {
-        this.member = member;
-        this.children = children;
-        this.calls = calls;
-        this.strategies = strategies;
-        this.roles = roles;
-        this.claims = claims;
-        this.promotions = promotions;
-        this.roleMoves = new RoleMoves(member, roles, promotions, migration, moveRequests);
-        this.migration = migration;
-        this.moveRequests = moveRequests;
-        this.restored = restored;
-        this.restarts = restarts;
-        this.retryDelay = retryDelay;
-        this.freeClaimDelay = freeClaimDelay;
-    }
+record ClaimDecisions(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
+        Claims claims, Promotions promotions, RoleMoves roleMoves, Migration migration, MoveRequests moveRequests,
+        RestoredChildren restored, Restarts restarts, Duration retryDelay, Duration freeClaimDelay,
+        RecordBatch undecided, Rechecks underReplicated) {
 
     /** Queue a record for the next {@link #round()}. */
     void add(ChildRecord row) {
-        this.undecided.put(row.key(), row);
+        this.undecided.add(row);
     }
 
     /**
@@ -111,19 +57,19 @@ final class ClaimDecisions {
      * and the records are reconciled again later.
      */
     void round() {
-        if (this.undecided.isEmpty()) {
+        List<ChildRecord> rows = this.undecided.take();
+        if (rows.isEmpty()) {
             return;
         }
-        Map<ChildKey, ChildRecord> rows = new LinkedHashMap<>(this.undecided);
-        this.undecided.clear();
-        List<ChildSpec> specs = rows.values().stream().map(ChildRecord::spec).toList();
-        Map<ChildKey, List<Member>> owners = this.strategies.owners(specs);
+        Map<ChildKey, List<Member>> owners = this.strategies.owners(rows.stream().map(ChildRecord::spec).toList());
         if (owners == null) {
-            this.member.later(this.retryDelay, () -> this.member.work().soon(rows.keySet()));
+            this.member.later(this.retryDelay, () -> rows.forEach((row) -> this.member.work().soon(row.key())));
             return;
         }
-        rows.forEach((key, row) -> decide(row, this.moveRequests.redirected(row, owners.getOrDefault(key, List.of()))));
-        recheckUnderReplicated(rows.values(), owners);
+        for (ChildRecord row : rows) {
+            decide(row, this.moveRequests.redirected(row, owners.getOrDefault(row.key(), List.of())));
+        }
+        recheckUnderReplicated(rows, owners);
     }
 
     private void decide(ChildRecord row, List<Member> owners) {
@@ -219,19 +165,14 @@ final class ClaimDecisions {
      * owner may not have received the record yet. Members may also disagree about who the
      * owners are, so that each expects another to run the child.
      */
-    private void recheckUnderReplicated(Collection<ChildRecord> rows, Map<ChildKey, List<Member>> owners) {
+    private void recheckUnderReplicated(List<ChildRecord> rows, Map<ChildKey, List<Member>> owners) {
         List<ChildKey> found = rows.stream()
             .filter((row) -> row.claimOf(this.member.self()) == null)
             .filter((row) -> this.roles.live(row).size() < owners.getOrDefault(row.key(), List.of()).size())
             .map(ChildRecord::key)
-            .filter((key) -> !this.restored.isWaiting(key) && this.underReplicated.add(key))
+            .filter((key) -> !this.restored.isWaiting(key))
             .toList();
-        if (!found.isEmpty()) {
-            this.member.later(this.retryDelay, () -> {
-                found.forEach(this.underReplicated::remove);
-                this.member.work().soon(found);
-            });
-        }
+        this.underReplicated.schedule(found, this.retryDelay);
     }
 
 }

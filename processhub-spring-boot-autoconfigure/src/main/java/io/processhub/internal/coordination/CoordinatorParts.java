@@ -149,11 +149,12 @@ final class CoordinatorParts {
         Claims claims = new Claims(member, this.children, calls, strategies, this.roles, promotions, this.quarantine,
                 this.crashes);
         FailedChildRelocator unfit = new FailedChildRelocator(member, this.children, this.registry, strategies,
-                this.roles, this.effectiveSettings, claims, this.moveRequests, relocations);
+                this.roles, this.effectiveSettings, claims, this.moveRequests, relocations, new RecordBatch());
         RestoredChildren restored = new RestoredChildren(member, view, new TakeoverRateLimiter(settings.recovery()));
+        RoleMoves roleMoves = new RoleMoves(member, this.roles, promotions, this.migration, this.moveRequests);
         ClaimDecisions decisions = new ClaimDecisions(member, this.children, calls, strategies, this.roles, claims,
-                promotions, this.migration, this.moveRequests, restored, this.restarts, retryDelay,
-                this.freeClaimDelay);
+                promotions, roleMoves, this.migration, this.moveRequests, restored, this.restarts, retryDelay,
+                this.freeClaimDelay, new RecordBatch(), new Rechecks(member));
         ClaimReconciler localClaims = new ClaimReconciler(member, this.children, calls, this.quorum, this.roles,
                 this.restarts, this.moveRequests, this.migration, claims, promotions, unfit, decisions,
                 new PausedChildren(member, this.children, this.roles, claims, this.migration));

@@ -1,6 +1,5 @@
 package io.processhub.internal.coordination;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -26,58 +25,23 @@ import io.processhub.internal.registry.Registry;
  * one. It is pinned to that member, so that a child that cannot run anywhere does not
  * keep moving. If a standby is promoted instead, its role is pinned. {@link Relocations}
  * keeps the child from returning later.
+ *
+ * @param toRelocate the children that are queued for the next {@link #round()}
  */
-final class FailedChildRelocator {
-
-    private final LocalMember member;
-
-    private final LocalChildren children;
-
-    private final Registry registry;
-
-    private final StrategyCalls strategies;
-
-    private final Roles roles;
-
-    private final EffectiveSettings effectiveSettings;
-
-    private final Claims claims;
-
-    private final MoveRequests moveRequests;
-
-    private final Relocations relocations;
-
-    /**
-     * The children that are queued for the next {@link #round()}, which needs only two
-     * strategy calls for all of them.
-     */
-    private final Map<ChildKey, ChildRecord> toRelocate = new LinkedHashMap<>();
-
-    FailedChildRelocator(LocalMember member, LocalChildren children, Registry registry, StrategyCalls strategies,
-            Roles roles, EffectiveSettings effectiveSettings, Claims claims, MoveRequests moveRequests,
-            Relocations relocations) {
-        this.member = member;
-        this.children = children;
-        this.registry = registry;
-        this.strategies = strategies;
-        this.roles = roles;
-        this.effectiveSettings = effectiveSettings;
-        this.claims = claims;
-        this.moveRequests = moveRequests;
-        this.relocations = relocations;
-    }
+record FailedChildRelocator(LocalMember member, LocalChildren children, Registry registry, StrategyCalls strategies,
+        Roles roles, EffectiveSettings effectiveSettings, Claims claims, MoveRequests moveRequests,
+        Relocations relocations, RecordBatch toRelocate) {
 
     /** Queue a local child for relocation in the next {@link #round()}. */
     void add(ChildRecord row) {
-        this.toRelocate.put(row.key(), row);
+        this.toRelocate.add(row);
     }
 
     void round() {
-        if (this.toRelocate.isEmpty()) {
+        List<ChildRecord> rows = this.toRelocate.take();
+        if (rows.isEmpty()) {
             return;
         }
-        List<ChildRecord> rows = List.copyOf(this.toRelocate.values());
-        this.toRelocate.clear();
         List<ChildSpec> specs = rows.stream().map(ChildRecord::spec).toList();
         Map<ChildKey, List<Member>> owners = this.strategies.owners(specs);
         Map<ChildKey, List<Member>> others = this.strategies.ownersBesideThis(specs);
