@@ -108,12 +108,7 @@ record ClaimDecisions(LocalMember member, LocalChildren children, MapCalls calls
 
     /** Return the member's index among the owners, or -1 if it is not an owner. */
     static int ownerIndex(List<Member> owners, MemberId member) {
-        for (int i = 0; i < owners.size(); i++) {
-            if (owners.get(i).id().equals(member)) {
-                return i;
-            }
-        }
-        return -1;
+        return owners.stream().map(Member::id).toList().indexOf(member);
     }
 
     /**
