@@ -76,8 +76,8 @@ public class TestHubs implements AutoCloseable {
 
     private Supplier<Arbiter> arbiter = () -> Arbiter.NONE;
 
-    private Function<StateStore, StateSettings> states = (store) -> TestStateSettings.of(store, new JsonStateSerializer(ValueJson.PLAIN),
-            StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT);
+    private Function<StateStore, StateSettings> states = (store) -> TestStateSettings.of(store,
+            new JsonStateSerializer(ValueJson.PLAIN), StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT);
 
     public TestHubs() {
         this(RestartPolicy.DEFAULT);

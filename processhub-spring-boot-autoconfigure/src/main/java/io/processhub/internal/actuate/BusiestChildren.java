@@ -7,7 +7,6 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.BusyChild;
 
-
 /**
  * The children and entities that have spent the most time on calls, messages and
  * callbacks in about the last minute.
@@ -24,7 +23,9 @@ public record BusiestChildren(List<Row> busiest, List<String> unresponsive) {
     public static BusiestChildren of(OperatedHub operated, Query query) {
         List<Member> all = operated.hub().members();
         MemberId selected = (query.member() != null) ? Query.member("member", query.member(), all) : null;
-        List<Member> members = all.stream().filter((member) -> selected == null || member.id().equals(selected)).toList();
+        List<Member> members = all.stream()
+            .filter((member) -> selected == null || member.id().equals(selected))
+            .toList();
         Map<MemberId, List<BusyChild>> reported = operated.hub().busiest(members);
         List<Row> rows = members.stream()
             .flatMap((member) -> reported.getOrDefault(member.id(), List.of()).stream())
@@ -34,7 +35,11 @@ public record BusiestChildren(List<Row> busiest, List<String> unresponsive) {
                     child.timeShare(), child.queued()))
             .toList();
         return new BusiestChildren(rows,
-                members.stream().map(Member::id).filter((id) -> !reported.containsKey(id)).map(MemberId::value).toList());
+                members.stream()
+                    .map(Member::id)
+                    .filter((id) -> !reported.containsKey(id))
+                    .map(MemberId::value)
+                    .toList());
     }
 
 }

@@ -559,7 +559,9 @@ public final class LocalHub implements Hub {
         return this.run.hosting().entityRequests().directory().histories(queried, keys, maxFailures);
     }
 
-    /** Query this and some other members for their busiest children. This method blocks. */
+    /**
+     * Query this and some other members for their busiest children. This method blocks.
+     */
     public Map<MemberId, List<BusyChild>> busiest(List<Member> queried) {
         return this.run.hosting().entityRequests().directory().busiest(queried);
     }

@@ -66,7 +66,9 @@ record MemberRoutes(HubSetup setup, MemberContext member, EntityStarts starts) i
                 && (!hasQuorum() || this.member.lease().hasBeenExpiredFor(maxUnnoticed()));
     }
 
-    /** Return how long the lease can be expired before this member may have been removed. */
+    /**
+     * Return how long the lease can be expired before this member may have been removed.
+     */
     private Duration maxUnnoticed() {
         LeaseSettings lease = this.setup.settings().lease();
         return lease.removalTimeout().minus(lease.duration().multipliedBy(2));

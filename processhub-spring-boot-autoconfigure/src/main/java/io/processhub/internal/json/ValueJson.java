@@ -260,8 +260,9 @@ public final class ValueJson {
     /** Return the appended type ID as JSON, if there is one and the type needs it. */
     private @Nullable String enumType(String json, Type type) {
         byte[] id = JsonTrailer.TYPE.read(json);
-        return (id.length > 0 && !UntypedNumbers.isMarked(json) && SealedTypeIntrospector.needsTypeId(type(type).getRawClass()))
-                ? this.mapper.writeValueAsString(new String(id, StandardCharsets.UTF_8)) : null;
+        return (id.length > 0 && !UntypedNumbers.isMarked(json)
+                && SealedTypeIntrospector.needsTypeId(type(type).getRawClass()))
+                        ? this.mapper.writeValueAsString(new String(id, StandardCharsets.UTF_8)) : null;
     }
 
     /**

@@ -14,7 +14,6 @@ import io.processhub.internal.protocol.BusyChild;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
-
 /**
  * Measures the recent work of a member's children, in the current period and the one
  * before it. A child has an entry only if it has worked in one of them. Thread-safe.
@@ -103,7 +102,8 @@ public final class BusyChildren {
 
         /** Return the usage for the next period, unless the child has been idle. */
         @Nullable Usage next(long now) {
-            return (this.calls > 0 || nanosAt(now) > 0) ? new Usage(this.running, now, 0, 0, this.calls, nanosAt(now)) : null;
+            return (this.calls > 0 || nanosAt(now) > 0) ? new Usage(this.running, now, 0, 0, this.calls, nanosAt(now))
+                    : null;
         }
 
         long totalCalls() {

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
 
-
 /**
  * How much work a child has done on one member in about the last minute.
  *

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds, lists, stops and restarts the entities within ranges, by requests to the members
- * that run them. Also collects the histories and the busiest children from the members. Thread-safe.
+ * that run them. Also collects the histories and the busiest children from the members.
+ * Thread-safe.
  */
 public final class EntityDirectory {
 
@@ -249,8 +250,8 @@ public final class EntityDirectory {
                 .execute(() -> this.cluster.send(request.replyTo(), new EntityMessage.Histories(request.request(),
                         this.threads.histories(request.keys(), request.maxFailures()))));
             case EntityMessage.Histories response -> this.histories.receive(response.request(), response.histories());
-            case EntityMessage.ListBusiest request -> THREADS.execute(
-                    () -> this.cluster.send(request.replyTo(), new EntityMessage.Busiest(request.request(), localBusiest())));
+            case EntityMessage.ListBusiest request -> THREADS.execute(() -> this.cluster.send(request.replyTo(),
+                    new EntityMessage.Busiest(request.request(), localBusiest())));
             case EntityMessage.Busiest response -> this.busiest.receive(response.request(), response.children());
         }
     }

@@ -239,8 +239,8 @@ final class RangeInstance {
         if (effect.epoch() == this.start.claim().epoch() && effect.incarnation() == this.start.claim().incarnation()) {
             this.closing.execute(effect, () -> post(false, () -> {
                 switch (effect) {
-                    case Effect.AwaitWork _ -> this.work
-                        .await(() -> forward(new CoordinatorInput.WorkEnded(key(), effect.epoch(), effect.incarnation())));
+                    case Effect.AwaitWork _ -> this.work.await(
+                            () -> forward(new CoordinatorInput.WorkEnded(key(), effect.epoch(), effect.incarnation())));
                     case Effect.ResumeWork resume -> this.work.resume(resume.stays());
                     default -> this.range.on(effect, now());
                 }

@@ -261,9 +261,9 @@ class LostLeaseTest {
         WriteMonitor monitor = new WriteMonitor(System::nanoTime);
         DurableStateStore durable = new DurableStateStore(new EmptyMap(), null,
                 new StateRows(this.rows, this.store, monitor, InstantSource.system()), null, monitor);
-        return new Checkpoints(
-                new StateSettings(new HubStores(new EmptyMap(), durable, (_) -> true), new JsonStateSerializer(ValueJson.PLAIN), 1000,
-                        HandoverSettings.DEFAULT, EntitySettings.DEFAULT, MessageSettings.DEFAULT));
+        return new Checkpoints(new StateSettings(new HubStores(new EmptyMap(), durable, (_) -> true),
+                new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT, EntitySettings.DEFAULT,
+                MessageSettings.DEFAULT));
     }
 
     private ChildKey start(String type) {

@@ -87,8 +87,8 @@ class ErasureSimulationTest {
 
     private static final ChildKey CHAT = EntityKeys.of("chat", "erased");
 
-    private static final EntityMaintenance NO_ENTITIES = new EntityMaintenance(
-            TestStateSettings.of(new MemoryStateStore(), new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT),
+    private static final EntityMaintenance NO_ENTITIES = new EntityMaintenance(TestStateSettings
+        .of(new MemoryStateStore(), new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT),
             new TestChildTypes());
 
     @Test
@@ -612,9 +612,10 @@ class ErasureSimulationTest {
                 WriteMonitor monitor = new WriteMonitor(System::nanoTime);
                 DurableStateStore durable = new DurableStateStore(null, null,
                         new StateRows(null, database, monitor, InstantSource.system()), null, monitor);
-                Checkpoints checkpoints = new Checkpoints(new StateSettings(
-                        new HubStores(new MemoryStateStore(), durable, (_) -> true), new JsonStateSerializer(ValueJson.PLAIN), 1000,
-                        HandoverSettings.DEFAULT, EntitySettings.DEFAULT, MessageSettings.DEFAULT));
+                Checkpoints checkpoints = new Checkpoints(
+                        new StateSettings(new HubStores(new MemoryStateStore(), durable, (_) -> true),
+                                new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT,
+                                EntitySettings.DEFAULT, MessageSettings.DEFAULT));
                 StateBinding.Child child = new StateBinding.Child("hub", CHAT, "chat", checkpoints,
                         new RepeatedFailures(), () -> {
                         });

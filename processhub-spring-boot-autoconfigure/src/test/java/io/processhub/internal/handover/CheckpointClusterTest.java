@@ -123,7 +123,8 @@ class CheckpointClusterTest {
         for (String key : keys) {
             byte[] bytes = get(store.open(new StateClaim(ChildKey.of(key), 0, 0))).bytes();
             counts.add((bytes == null) ? 0
-                    : ((Tally.Count) new JsonStateSerializer(ValueJson.PLAIN).deserialize(bytes, Tally.Count.class)).count());
+                    : ((Tally.Count) new JsonStateSerializer(ValueJson.PLAIN).deserialize(bytes, Tally.Count.class))
+                        .count());
         }
         return counts;
     }
@@ -264,8 +265,8 @@ class CheckpointClusterTest {
     @Test
     void unresponsiveStoreDoesNotBlockStatelessChildren() throws Exception {
         MemoryStateStore slow = new MemoryStateStore();
-        this.hubs.withStateSettings(
-                (store) -> TestStateSettings.of(slow, new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT));
+        this.hubs.withStateSettings((store) -> TestStateSettings.of(slow, new JsonStateSerializer(ValueJson.PLAIN),
+                1000, HandoverSettings.DEFAULT));
         TestMember member = this.hubs.join(this.behavior);
         for (int i = 0; i < 100; i++) {
             start(member, "t" + i);
@@ -289,8 +290,8 @@ class CheckpointClusterTest {
     @Test
     void restartOnSameMemberResumesFromUnwrittenCheckpoint() throws Exception {
         MemoryStateStore failing = new MemoryStateStore();
-        this.hubs.withStateSettings((store) -> TestStateSettings.of(failing, new JsonStateSerializer(ValueJson.PLAIN), 1000,
-                new HandoverSettings(Duration.ofMillis(50), HandoverSettings.OnFailure.STAY)));
+        this.hubs.withStateSettings((store) -> TestStateSettings.of(failing, new JsonStateSerializer(ValueJson.PLAIN),
+                1000, new HandoverSettings(Duration.ofMillis(50), HandoverSettings.OnFailure.STAY)));
         TestMember member = this.hubs.join(this.behavior);
         TallyApi tally = start(member, "a");
         tally.count();

@@ -189,8 +189,8 @@ class HandoverClusterTest {
     @Test
     void childStaysWithItsStateWhenStoreWriteFails() throws Exception {
         MemoryStateStore failing = new MemoryStateStore();
-        this.hubs.withStateSettings((store) -> TestStateSettings.of(failing, new JsonStateSerializer(ValueJson.PLAIN), 1000,
-                new HandoverSettings(Duration.ofMillis(300), OnFailure.STAY)));
+        this.hubs.withStateSettings((store) -> TestStateSettings.of(failing, new JsonStateSerializer(ValueJson.PLAIN),
+                1000, new HandoverSettings(Duration.ofMillis(300), OnFailure.STAY)));
         TestMember first = counting();
         failing.fail(true);
         this.hubs.join(this.targetBehavior);

@@ -128,8 +128,8 @@ class GeneratedUnknownFieldsTest {
     private static JsonNode write(JsonNode stored, JsonNode expected) {
         JsonNode next = expected.deepCopy();
         removeSecrets(next);
-        byte[] written = new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 1 << 20).keepUnknownFields(ChildKey.of("a"),
-                stored.toString().getBytes(UTF_8), next.toString().getBytes(UTF_8), Root.class);
+        byte[] written = new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 1 << 20).keepUnknownFields(
+                ChildKey.of("a"), stored.toString().getBytes(UTF_8), next.toString().getBytes(UTF_8), Root.class);
         return ValueJson.PLAIN.tree(new String(written, UTF_8));
     }
 

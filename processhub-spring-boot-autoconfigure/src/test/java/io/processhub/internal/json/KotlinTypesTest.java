@@ -125,7 +125,8 @@ class KotlinTypesTest {
         Object[] values = { sample.getValue() };
         if (values[0] != null) {
             check(sample, "state", () -> new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 10_000).read(KEY,
-                    new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 10_000).write(KEY, values[0], type), type));
+                    new StateCodec(new JsonStateSerializer(ValueJson.PLAIN), 10_000).write(KEY, values[0], type),
+                    type));
         }
         // As in Java, the receiver gets a map for an object that is declared as Any.
         if (!type.getTypeName().contains("java.lang.Object")) {

@@ -301,8 +301,10 @@ class UnknownFieldsTest {
     }
 
     private static String write(String stored, Object next) {
-        return new String(codec().keepUnknownFields(KEY, stored.replace('\'', '"').getBytes(UTF_8),
-                new JsonStateSerializer(ValueJson.PLAIN).serialize(next, next.getClass()), next.getClass()), UTF_8);
+        return new String(
+                codec().keepUnknownFields(KEY, stored.replace('\'', '"').getBytes(UTF_8),
+                        new JsonStateSerializer(ValueJson.PLAIN).serialize(next, next.getClass()), next.getClass()),
+                UTF_8);
     }
 
     private static StateCodec codec() {

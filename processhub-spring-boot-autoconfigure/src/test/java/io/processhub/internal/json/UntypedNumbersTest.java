@@ -55,7 +55,8 @@ class UntypedNumbersTest {
         Stream
             .<ThrowingCallable>of(() -> this.api.store(text, whole), () -> this.api.reply(text, whole),
                     () -> this.api.takeObject(number), () -> this.api.takeNumber(number),
-                    () -> this.api.takeAll(List.of(number)), () -> this.api.takeObject(Map.of("a", List.of(number))), () -> encode(number),
+                    () -> this.api.takeAll(List.of(number)), () -> this.api.takeObject(Map.of("a", List.of(number))),
+                    () -> encode(number),
                     () -> new ArgsJson(ValueJson.PLAIN).encode(number, ResolvableType.forClass(Object.class)),
                     () -> ValueJson.PLAIN.write(new Values(Map.of("a", number)), Object.class),
                     () -> new ArgsJson(ValueJson.PLAIN).encode(new Values(Map.of("a", number)),

@@ -61,12 +61,11 @@ public final class TestStates {
     /** Return a mailbox whose bean has no stored state. */
     public static ChildMailbox mailbox(ChildKey key, BooleanSupplier active, Consumer<List<IncomingCall>> returned,
             Function<MailboxWork, ChildObserver.@Nullable EndCallback> observer) {
-        StateBinding binding = new StateBinding(
-                new StateBinding.Child(
-                        "hub", key, "test", new Checkpoints(TestStateSettings.of(new MemoryStateStore(),
-                                new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT)),
-                        new RepeatedFailures(), () -> {
-                        }));
+        StateBinding binding = new StateBinding(new StateBinding.Child(
+                "hub", key, "test", new Checkpoints(TestStateSettings.of(new MemoryStateStore(),
+                        new JsonStateSerializer(ValueJson.PLAIN), 1000, HandoverSettings.DEFAULT)),
+                new RepeatedFailures(), () -> {
+                }));
         return mailbox(binding, new ExecutionMonitor(ExecutionSettings.DEFAULT), active, returned, observer);
     }
 
