@@ -1,11 +1,6 @@
 package io.processhub.internal.hazelcast.map;
 
-import java.io.IOException;
-
-import com.hazelcast.nio.ObjectDataInput;
-import com.hazelcast.nio.ObjectDataOutput;
-import io.processhub.internal.hazelcast.wire.Wire;
-import io.processhub.internal.hazelcast.wire.WireSerializable;
+import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.store.StateCopy;
@@ -13,13 +8,12 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /** A value of the state map. It is never modified once it is in the map. */
-public final class StateEntry implements WireSerializable {
-
-    private StateCopy copy = StateCopy.of(new StoredState(0, 0, 0, null));
+public final class StateEntry extends WireObject<StateCopy> {
 
     private boolean merged;
 
     public StateEntry() {
+        this(StateCopy.of(new StoredState(0, 0, 0, null)));
     }
 
     /** Create the entry for a state from the database. */
@@ -28,7 +22,7 @@ public final class StateEntry implements WireSerializable {
     }
 
     public StateEntry(StateCopy copy) {
-        this.copy = copy;
+        super(WireType.STATE, copy);
     }
 
     /** Create the entry for the result of a merge. */
@@ -48,26 +42,11 @@ public final class StateEntry implements WireSerializable {
     }
 
     public StateCopy copy() {
-        return this.copy;
+        return content();
     }
 
     public StoredState state() {
-        return this.copy.state();
-    }
-
-    @Override
-    public int getClassId() {
-        return WireType.STATE.id();
-    }
-
-    @Override
-    public void writeData(ObjectDataOutput out) throws IOException {
-        Wire.write(out, this.copy);
-    }
-
-    @Override
-    public void readData(ObjectDataInput in) throws IOException {
-        this.copy = Wire.read(in, StateCopy.class);
+        return content().state();
     }
 
 }

@@ -1,32 +1,26 @@
 package io.processhub.internal.hazelcast.map;
 
-import java.io.IOException;
-
-import com.hazelcast.nio.ObjectDataInput;
-import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.partition.PartitionAware;
 import io.processhub.ChildKey;
-import io.processhub.internal.hazelcast.wire.Wire;
-import io.processhub.internal.hazelcast.wire.WireSerializable;
+import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
 
 /**
  * A key of the state map. It places a child's state in the same partition as its registry
  * record, so that one operation can process the states of children that move together.
  */
-public final class StateKey implements PartitionAware<Integer>, WireSerializable {
-
-    private String child = "";
+public final class StateKey extends WireObject<String> implements PartitionAware<Integer> {
 
     public StateKey() {
+        super(WireType.STATE_KEY, "");
     }
 
     public StateKey(ChildKey child) {
-        this.child = child.value();
+        super(WireType.STATE_KEY, child.value());
     }
 
     ChildKey child() {
-        return ChildKey.of(this.child);
+        return ChildKey.of(content());
     }
 
     @Override
@@ -36,32 +30,17 @@ public final class StateKey implements PartitionAware<Integer>, WireSerializable
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof StateKey key && this.child.equals(key.child);
+        return other instanceof StateKey key && content().equals(key.content());
     }
 
     @Override
     public int hashCode() {
-        return this.child.hashCode();
+        return content().hashCode();
     }
 
     @Override
     public String toString() {
-        return this.child;
-    }
-
-    @Override
-    public int getClassId() {
-        return WireType.STATE_KEY.id();
-    }
-
-    @Override
-    public void writeData(ObjectDataOutput out) throws IOException {
-        Wire.write(out, this.child);
-    }
-
-    @Override
-    public void readData(ObjectDataInput in) throws IOException {
-        this.child = Wire.read(in, String.class);
+        return content();
     }
 
 }

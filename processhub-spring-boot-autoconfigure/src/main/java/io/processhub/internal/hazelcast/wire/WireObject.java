@@ -6,11 +6,11 @@ import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 
 /**
- * An object whose data is one record, which is also its serialized form.
+ * An object whose data is one immutable value, which is also its serialized form.
  *
- * @param <C> the type of that record
+ * @param <C> the type of that value
  */
-public abstract class WireObject<C extends Record> implements WireSerializable {
+public abstract class WireObject<C> implements WireSerializable {
 
     private final WireType type;
 
