@@ -13,16 +13,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The registry records to write to the database or delete from it when a
  * {@link RegistryBucket} is replaced with a new version.
+ *
+ * @param replaced the previous versions of the written records
+ * @param deleted the deleted records, with their last values
  */
-final class BucketChange {
+record BucketChange(List<ChildRecord> written, Map<ChildKey, ChildRecord> replaced, List<ChildRecord> deleted) {
 
     static final BucketChange NONE = new BucketChange();
 
-    private final List<ChildRecord> written = new ArrayList<>(1);
-
-    private final Map<ChildKey, ChildRecord> replaced = new HashMap<>(0);
-
-    private final List<ChildRecord> deleted = new ArrayList<>(0);
+    BucketChange() {
+        this(new ArrayList<>(1), new HashMap<>(0), new ArrayList<>(0));
+    }
 
     /**
      * Compute the change by comparing two versions of a bucket. Use this if
@@ -53,20 +54,6 @@ final class BucketChange {
 
     boolean isEmpty() {
         return this.written.isEmpty() && this.deleted.isEmpty();
-    }
-
-    /** Return the previous versions of the written records. */
-    Map<ChildKey, ChildRecord> replaced() {
-        return this.replaced;
-    }
-
-    List<ChildRecord> written() {
-        return this.written;
-    }
-
-    /** Return the deleted records, with their last values. */
-    List<ChildRecord> deleted() {
-        return this.deleted;
     }
 
 }

@@ -13,22 +13,10 @@ import io.processhub.internal.hazelcast.bridge.MemberNode;
  * therefore leaves that to the workers' {@link RemovalRelay} for as long as it reaches
  * one.
  */
-final class CallOnlyDeference implements Runnable {
+record CallOnlyDeference(MemberNode node, Contacts contacts, Duration heartbeatInterval) implements Runnable {
 
     /** A live member accepts a new connection sooner. */
     private static final Duration RECONNECT_TIME = Duration.ofMillis(400);
-
-    private final MemberNode node;
-
-    private final Contacts contacts;
-
-    private final Duration overdue;
-
-    CallOnlyDeference(MemberNode node, Contacts contacts, Duration heartbeatInterval) {
-        this.node = node;
-        this.contacts = contacts;
-        this.overdue = heartbeatInterval.multipliedBy(3);
-    }
 
     /** Turn off Hazelcast's own reaction to failed connections. */
     static void configure(Config config) {
@@ -43,8 +31,9 @@ final class CallOnlyDeference implements Runnable {
             .stream()
             .filter((member) -> !ClusterRecovery.isCallOnly(member) && !suspected.contains(member))
             .toList();
+        Duration overdue = this.heartbeatInterval.multipliedBy(3);
         boolean defers = workers.stream().allMatch(ClusterRecovery::runsOn) && workers.stream()
-            .anyMatch((worker) -> !this.contacts.isSilentFor(worker, this.overdue) && !isDisconnected(worker));
+            .anyMatch((worker) -> !this.contacts.isSilentFor(worker, overdue) && !isDisconnected(worker));
         for (Member member : this.contacts.members()) {
             if (defers && workers.contains(member)) {
                 this.node.vouchFor(member);
