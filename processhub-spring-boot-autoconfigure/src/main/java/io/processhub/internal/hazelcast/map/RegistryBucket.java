@@ -1,19 +1,16 @@
 package io.processhub.internal.hazelcast.map;
 
-import java.io.IOException;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-import com.hazelcast.nio.ObjectDataInput;
-import com.hazelcast.nio.ObjectDataOutput;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.hazelcast.wire.Wire;
-import io.processhub.internal.hazelcast.wire.WireSerializable;
+import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.runtime.ChildTable;
 import org.jspecify.annotations.Nullable;
@@ -27,22 +24,31 @@ import org.jspecify.annotations.Nullable;
  * before its backups exist. A bucket is never modified once it is in the map, so any
  * thread may read it.
  */
-public final class RegistryBucket implements WireSerializable {
+public final class RegistryBucket extends WireObject<RegistryBucket.Content> {
 
     /** The number of buckets. This is part of the wire format. */
     static final int COUNT = ChildTable.BUCKETS;
 
-    private record Content(List<ChildRecord> rows) {
+    /** Compares records and keys, so that a search needs only a key. */
+    private static final Comparator<Object> BY_KEY = Comparator
+        .comparing((Object value) -> (value instanceof ChildRecord row) ? row.key() : (ChildKey) value);
+
+    record Content(List<ChildRecord> rows) {
     }
 
-    private static final ChildRecord[] NONE = {};
+    private final @Nullable BucketChange change;
 
-    /** The registry records, sorted by key. */
-    private ChildRecord[] rows = NONE;
+    private final boolean merged;
 
-    private @Nullable BucketChange change;
+    public RegistryBucket() {
+        this(List.of(), null, false);
+    }
 
-    private boolean merged;
+    private RegistryBucket(List<ChildRecord> rows, @Nullable BucketChange change, boolean merged) {
+        super(WireType.BUCKET, new Content(rows));
+        this.change = change;
+        this.merged = merged;
+    }
 
     /** Return the number of the bucket for a key. */
     static int of(ChildKey key) {
@@ -51,10 +57,7 @@ public final class RegistryBucket implements WireSerializable {
 
     /** Create a bucket from records that were loaded from the durable store. */
     static RegistryBucket stored(List<ChildRecord> rows) {
-        RegistryBucket bucket = new RegistryBucket();
-        bucket.rows = rows.stream().sorted(Comparator.comparing(ChildRecord::key)).toArray(ChildRecord[]::new);
-        bucket.change = BucketChange.NONE;
-        return bucket;
+        return new RegistryBucket(rows.stream().sorted(BY_KEY).toList(), BucketChange.NONE, false);
     }
 
     /**
@@ -69,31 +72,12 @@ public final class RegistryBucket implements WireSerializable {
 
     /** Return all records, sorted by key. */
     List<ChildRecord> rows() {
-        return List.of(this.rows);
+        return Collections.unmodifiableList(content().rows());
     }
 
     @Nullable ChildRecord row(ChildKey key) {
-        int place = place(key, 0);
-        return (place < 0) ? null : this.rows[place];
-    }
-
-    /**
-     * Find the index of a key, starting at index {@code first}. The result has the same
-     * meaning as that of {@link Arrays#binarySearch(Object[], Object)}.
-     */
-    private int place(ChildKey key, int first) {
-        int low = first;
-        int high = this.rows.length - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            int order = this.rows[middle].key().compareTo(key);
-            if (order == 0) {
-                return middle;
-            }
-            low = (order < 0) ? middle + 1 : low;
-            high = (order < 0) ? high : middle - 1;
-        }
-        return -low - 1;
+        int place = Collections.binarySearch(content().rows(), key, BY_KEY);
+        return (place < 0) ? null : content().rows().get(place);
     }
 
     /**
@@ -102,26 +86,23 @@ public final class RegistryBucket implements WireSerializable {
      * records.
      */
     RegistryBucket with(SortedMap<ChildKey, @Nullable ChildRecord> changes) {
+        List<ChildRecord> rows = content().rows();
         BucketChange difference = new BucketChange();
-        ChildRecord[] merged = new ChildRecord[this.rows.length + changes.size()];
-        int size = 0;
+        List<ChildRecord> result = new ArrayList<>(rows.size() + changes.size());
         int next = 0;
         for (Map.Entry<ChildKey, @Nullable ChildRecord> change : changes.entrySet()) {
-            int place = place(change.getKey(), next);
-            difference.add((place < 0) ? null : this.rows[place], change.getValue());
+            int place = Collections.binarySearch(rows, change.getKey(), BY_KEY);
+            ChildRecord after = change.getValue();
+            difference.add((place < 0) ? null : rows.get(place), after);
             int end = (place < 0) ? -place - 1 : place;
-            System.arraycopy(this.rows, next, merged, size, end - next);
-            size += end - next;
+            result.addAll(rows.subList(next, end));
             next = (place < 0) ? end : end + 1;
-            if (change.getValue() != null) {
-                merged[size++] = change.getValue();
+            if (after != null) {
+                result.add(after);
             }
         }
-        System.arraycopy(this.rows, next, merged, size, this.rows.length - next);
-        RegistryBucket bucket = new RegistryBucket();
-        bucket.rows = Arrays.copyOf(merged, size + this.rows.length - next);
-        bucket.change = difference;
-        return bucket;
+        result.addAll(rows.subList(next, rows.size()));
+        return new RegistryBucket(result, difference, false);
     }
 
     /**
@@ -131,7 +112,7 @@ public final class RegistryBucket implements WireSerializable {
      */
     public RegistryBucket mergedWith(RegistryBucket other) {
         SortedMap<ChildKey, @Nullable ChildRecord> newer = new TreeMap<>();
-        for (ChildRecord row : other.rows) {
+        for (ChildRecord row : other.rows()) {
             ChildRecord mine = row(row.key());
             ChildRecord merged = (mine == null) ? row
                     : row.isNewerThan(mine) ? row.withLaterSpecOf(mine) : mine.withLaterSpecOf(row);
@@ -140,42 +121,19 @@ public final class RegistryBucket implements WireSerializable {
             }
         }
         RegistryBucket result = with(newer);
-        return result.asMerged(result.change);
+        return new RegistryBucket(result.content().rows(), result.change, true);
     }
 
     /**
      * Return these records as the result of a merge with a side that lacks the bucket.
      */
     public RegistryBucket asMerged() {
-        return asMerged(null);
-    }
-
-    private RegistryBucket asMerged(@Nullable BucketChange difference) {
-        RegistryBucket bucket = new RegistryBucket();
-        bucket.rows = this.rows;
-        bucket.change = difference;
-        bucket.merged = true;
-        return bucket;
+        return new RegistryBucket(content().rows(), null, true);
     }
 
     /** Return whether a merge on this member has produced this bucket. */
     boolean isMerged() {
         return this.merged;
-    }
-
-    @Override
-    public int getClassId() {
-        return WireType.BUCKET.id();
-    }
-
-    @Override
-    public void writeData(ObjectDataOutput out) throws IOException {
-        Wire.write(out, new Content(rows()));
-    }
-
-    @Override
-    public void readData(ObjectDataInput in) throws IOException {
-        this.rows = Wire.read(in, Content.class).rows().toArray(NONE);
     }
 
 }
