@@ -5,6 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.util.StringUtils;
 
 /** Describes application exceptions, even if their {@code toString()} method fails. */
@@ -52,13 +54,10 @@ public final class FailureText {
     /** Describe an exception and its causes, omitting causes that are already quoted. */
     public static String withCauses(Throwable failure) {
         StringBuilder text = new StringBuilder(of(failure));
-        Throwable cause = failure.getCause();
-        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
-            String said = of(cause);
+        for (String said : causes(failure).skip(1).map(FailureText::of).toList()) {
             if (text.indexOf(said) < 0) {
                 text.append(", caused by ").append(said);
             }
-            cause = cause.getCause();
         }
         return text.toString();
     }
@@ -70,16 +69,18 @@ public final class FailureText {
     }
 
     static Throwable root(Throwable failure) {
-        Throwable root = failure;
-        for (int depth = 0; root.getCause() != null && depth < MAX_CAUSES; depth++) {
-            root = root.getCause();
-        }
-        return root;
+        return causes(failure).toList().getLast();
     }
 
     /** Return a failure and its causes, outermost first. */
     public static Stream<Throwable> causes(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(1L + MAX_CAUSES);
+    }
+
+    /** Return the outermost of a failure and its causes that has a type, if any. */
+    public static <T extends Throwable> @Nullable T findCause(@Nullable Throwable failure, Class<T> type) {
+        return (failure == null) ? null
+                : causes(failure).filter(type::isInstance).map(type::cast).findFirst().orElse(null);
     }
 
 }

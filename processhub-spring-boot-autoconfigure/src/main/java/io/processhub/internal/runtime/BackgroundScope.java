@@ -2,6 +2,7 @@ package io.processhub.internal.runtime;
 
 import java.util.function.BooleanSupplier;
 
+import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 public final class BackgroundScope implements AutoCloseable {
-
-    private static final int MAX_CAUSES = 20;
 
     private final String type;
 
@@ -103,13 +102,7 @@ public final class BackgroundScope implements AutoCloseable {
 
     /** Return whether an exception was caused by the latest denial. */
     public boolean isDenial(Throwable thrown) {
-        Throwable cause = thrown;
-        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
-            if (cause.equals(this.denial)) {
-                return true;
-            }
-        }
-        return false;
+        return FailureText.causes(thrown).anyMatch((cause) -> cause.equals(this.denial));
     }
 
     public boolean isClosed() {

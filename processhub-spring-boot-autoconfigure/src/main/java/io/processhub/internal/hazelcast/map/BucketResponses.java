@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.RejectedCommandsException;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +52,7 @@ final class BucketResponses extends TimedResponse<List<@Nullable ChildRecord>> {
      * @return the positions to send again, whose rejection other commands have caused
      */
     List<Integer> gather(List<Integer> positions, @Nullable RowList part, @Nullable Throwable failure) {
-        StoreRefusal refusal = refusal(failure);
+        StoreRefusal refusal = FailureText.findCause(failure, StoreRefusal.class);
         if (part != null) {
             for (int i = 0; i < positions.size(); i++) {
                 this.rows[positions.get(i)] = part.row(i);
@@ -75,14 +76,6 @@ final class BucketResponses extends TimedResponse<List<@Nullable ChildRecord>> {
             completeWithAll();
         }
         return List.of();
-    }
-
-    private static @Nullable StoreRefusal refusal(@Nullable Throwable failure) {
-        Throwable cause = failure;
-        while (cause != null && !(cause instanceof StoreRefusal)) {
-            cause = cause.getCause();
-        }
-        return (StoreRefusal) cause;
     }
 
     private void completeWithAll() {

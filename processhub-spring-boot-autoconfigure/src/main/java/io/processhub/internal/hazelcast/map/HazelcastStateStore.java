@@ -17,6 +17,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.IndeterminateOperationStateException;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
+import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.store.AlarmIndex;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.Lineage;
@@ -214,7 +215,7 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
             if (failure == null) {
                 answer.complete(states);
             }
-            else if (lacksAcknowledgment(failure)) {
+            else if (FailureText.findCause(failure, IndeterminateOperationStateException.class) != null) {
                 Thread.startVirtualThread(() -> checkBackups(commands, answer));
             }
             else if (!strict && RejectedWriteRetry.isMigrating(failure)) {
@@ -243,11 +244,6 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
             answer.completeExceptionally(new TimeoutException("the backup member did not acknowledge the write, or"
                     + " takes longer than " + BACKUP_TIMEOUT.toSeconds() + " s to respond"));
         }
-    }
-
-    private static boolean lacksAcknowledgment(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof IndeterminateOperationStateException || cause != null && lacksAcknowledgment(cause);
     }
 
 }
