@@ -14,6 +14,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.MemberDirectory;
 import io.processhub.internal.runtime.MemberTable;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Polling;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -159,7 +160,7 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
         tryBeat();
         // A change takes one beat of the other member to write, and one of this to read.
         Duration timeout = PROOF_OF_LIFE.plus(this.heartbeat.latency().multipliedBy(2));
-        try {
+        Threads.runUntilInterrupted(() -> {
             // A restored table looks like that of a stopped cluster, until the running
             // members have written their rows again.
             if ((this.awaitsHiddenMembers || this.heartbeat.hasFoundStaleRows())
@@ -168,10 +169,7 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
             }
             Polling.await(() -> hasFoundCluster() || listening().noneMatch((peer) -> isUndecided(peer, timeout)),
                     timeout);
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
+        });
     }
 
     private boolean hasFoundCluster() {

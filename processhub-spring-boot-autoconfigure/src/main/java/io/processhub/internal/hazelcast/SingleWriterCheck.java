@@ -3,6 +3,7 @@ package io.processhub.internal.hazelcast;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -10,6 +11,7 @@ import io.processhub.internal.hazelcast.TableHeartbeat.Peer;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.MemberTable;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Polling;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -85,15 +87,9 @@ public final class SingleWriterCheck implements AutoCloseable {
 
     private @Nullable String awaitVerdict() {
         Duration timeout = PROOF_OF_LIFE.plus(this.heartbeat.latency().multipliedBy(4));
-        try {
-            Polling.await(
-                    () -> this.problem != null
-                            || elsewhere().noneMatch((peer) -> peer.row().age().compareTo(timeout) < 0),
-                    timeout.multipliedBy(2));
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
+        BooleanSupplier decided = () -> this.problem != null
+                || elsewhere().noneMatch((peer) -> peer.row().age().compareTo(timeout) < 0);
+        Threads.runUntilInterrupted(() -> Polling.await(decided, timeout.multipliedBy(2)));
         return this.problem;
     }
 

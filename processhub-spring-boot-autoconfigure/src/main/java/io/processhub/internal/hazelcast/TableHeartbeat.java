@@ -264,14 +264,8 @@ final class TableHeartbeat implements AutoCloseable {
         this.closed = true;
         Long since = this.waitingSince;
         Duration timeout = this.interval.plus(this.latency).multipliedBy(MISSED_BEATS);
-        try {
-            var _ = Threads.platform("processhub-heartbeat")
-                .start(this::deleteOwnRow)
-                .join((since != null) ? timeout.minus(Time.since(since)) : timeout);
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
+        Thread deletion = Threads.platform("processhub-heartbeat").start(this::deleteOwnRow);
+        Threads.runUntilInterrupted(() -> deletion.join((since != null) ? timeout.minus(Time.since(since)) : timeout));
     }
 
     private synchronized void deleteOwnRow() {

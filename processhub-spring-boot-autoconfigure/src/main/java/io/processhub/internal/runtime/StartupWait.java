@@ -62,27 +62,21 @@ public final class StartupWait implements AutoCloseable {
     }
 
     private void remind(String reason) {
-        try {
+        Threads.runUntilInterrupted(() -> {
             if (!this.over.await(LONG.toMillis(), TimeUnit.MILLISECONDS)) {
                 log.info("Application startup is waiting {}", reason);
             }
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
+        });
     }
 
     private void interrupt() {
         this.interrupted = true;
-        try {
+        Threads.runUntilInterrupted(() -> {
             for (int i = 0; i < MAX_INTERRUPTS && this.over.getCount() > 0; i++) {
                 this.waiting.interrupt();
                 this.over.await(MILLIS_BETWEEN_INTERRUPTS, TimeUnit.MILLISECONDS);
             }
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
+        });
     }
 
     /** Return whether the JVM began to shut down during the wait. */

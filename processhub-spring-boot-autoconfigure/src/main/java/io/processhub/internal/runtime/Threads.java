@@ -70,6 +70,16 @@ public final class Threads implements ThreadFactory {
         DELEGATES.remove(Thread.currentThread());
     }
 
+    /** Run a task on this thread. An interrupt ends the task, and remains set. */
+    public static void runUntilInterrupted(BlockingTask task) {
+        try {
+            task.run();
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Return the thread that does a thread's work, which is usually that thread. */
     public static Thread workingFor(Thread thread) {
         return DELEGATES.getOrDefault(thread, thread);
@@ -80,6 +90,13 @@ public final class Threads implements ThreadFactory {
         return Arrays.stream(workingFor(thread).getStackTrace())
             .map((frame) -> "\tat " + frame)
             .collect(Collectors.joining("\n"));
+    }
+
+    /** A task that may wait. */
+    public interface BlockingTask {
+
+        void run() throws InterruptedException;
+
     }
 
 }

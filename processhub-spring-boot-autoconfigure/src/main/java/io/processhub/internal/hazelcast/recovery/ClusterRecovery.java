@@ -2,6 +2,7 @@ package io.processhub.internal.hazelcast.recovery;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import com.hazelcast.cluster.Address;
@@ -14,6 +15,7 @@ import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.MergePreference;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Polling;
 import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
@@ -131,24 +133,14 @@ public final class ClusterRecovery {
      * notices that only after 30 s.
      */
     private void awaitConnections(MemberNode node) {
-        try {
-            Polling.await(
-                    () -> node.members().stream().allMatch((member) -> member.localMember() || node.connect(member)),
-                    this.heartbeatTimeout.plus(this.heartbeatInterval));
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private interface Check {
-
-        void run() throws InterruptedException;
-
+        BooleanSupplier connected = () -> node.members()
+            .stream()
+            .allMatch((member) -> member.localMember() || node.connect(member));
+        Threads.runUntilInterrupted(() -> Polling.await(connected, this.heartbeatTimeout.plus(this.heartbeatInterval)));
     }
 
     /** Run a check if the member has joined, and return whether the member still runs. */
-    private boolean attempt(MemberNode node, Check check) throws InterruptedException {
+    private boolean attempt(MemberNode node, Threads.BlockingTask check) throws InterruptedException {
         try {
             if (node.isRunning() && node.isJoined()) {
                 check.run();

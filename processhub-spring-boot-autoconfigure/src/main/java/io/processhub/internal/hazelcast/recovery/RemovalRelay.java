@@ -11,6 +11,7 @@ import java.util.concurrent.Future;
 
 import com.hazelcast.cluster.Member;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Polling;
 
 /**
@@ -71,13 +72,10 @@ final class RemovalRelay implements Runnable {
         Map<Member, CompletableFuture<?>> responses = new LinkedHashMap<>();
         callers.forEach((caller) -> responses.put(caller, this.node.report(failed, caller)));
         responses.keySet().removeIf((caller) -> !needsAll && !caller.equals(master));
-        try {
+        Threads.runUntilInterrupted(() -> {
             Polling.await(() -> responses.values().stream().allMatch(CompletableFuture::isDone), RESPONSE_TIMEOUT);
             Polling.await(() -> haveRespondedOrAreSilent(responses), MAX_WAIT);
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
+        });
         responses.forEach((caller, response) -> {
             if (response.state() != Future.State.SUCCESS && this.node.member(failed.getUuid()) != null) {
                 ClusterRecovery.expel(this.node, caller, "it delays the removal of " + failed.getAddress());

@@ -263,12 +263,8 @@ final class HikariReserve implements AutoCloseable {
     public void close() {
         HikariDataSource extra = this.reserve;
         if (extra != null) {
-            try {
-                var _ = Threads.platform("processhub-reserve-close").start(extra::close).join(CLOSE_TIMEOUT);
-            }
-            catch (InterruptedException ex) {
-                Thread.currentThread().interrupt();
-            }
+            Thread closing = Threads.platform("processhub-reserve-close").start(extra::close);
+            Threads.runUntilInterrupted(() -> closing.join(CLOSE_TIMEOUT));
         }
     }
 

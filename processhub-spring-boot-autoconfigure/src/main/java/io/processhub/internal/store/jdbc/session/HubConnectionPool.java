@@ -399,12 +399,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             this.idle.push(pooled);
         }));
         if (this.lateLogin.tryAcquire()) {
-            try {
-                var _ = thread.join(this.settings.timeout().multipliedBy(LOGIN_TRIPS - 1L));
-            }
-            catch (InterruptedException ex) {
-                Thread.currentThread().interrupt();
-            }
+            Threads.runUntilInterrupted(() -> thread.join(this.settings.timeout().multipliedBy(LOGIN_TRIPS - 1L)));
             this.lateLogin.release();
         }
         thread.interrupt();

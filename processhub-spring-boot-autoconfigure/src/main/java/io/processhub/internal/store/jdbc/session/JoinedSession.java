@@ -79,17 +79,14 @@ public final class JoinedSession {
         Connection physical = Dialects.physical(this.session.connection());
         this.keptAlive = true;
         Threads.virtual("processhub-keep-alive").start(() -> {
-            try {
+            Threads.runUntilInterrupted(() -> {
                 while (!this.released.await(idleTimeout.toMillis() / 3, TimeUnit.MILLISECONDS)
                         && condition.getAsBoolean()) {
                     if (!isInUse(physical)) {
                         ping(physical);
                     }
                 }
-            }
-            catch (InterruptedException ex) {
-                Thread.currentThread().interrupt();
-            }
+            });
         });
     }
 
