@@ -6,8 +6,6 @@ import java.util.List;
 import com.hazelcast.config.Config;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.store.WriteMonitor;
-import io.processhub.internal.store.jdbc.MonitoredStores;
-import io.processhub.internal.time.Time;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
 
@@ -19,12 +17,6 @@ import io.processhub.runtime.RegistryStore;
  */
 record DurableStores(RegistryStore registry, DurableStates states, Duration checkpointDelay,
         List<String> applicationBeans, WriteMonitor monitor) {
-
-    static DurableStores monitored(RegistryStore registry, DurableStates states, Duration checkpointDelay,
-            List<String> applicationBeans) {
-        MonitoredStores stores = new MonitoredStores(registry, states, new WriteMonitor(Time::nanos));
-        return new DurableStores(stores, stores, checkpointDelay, applicationBeans, stores.monitor());
-    }
 
     void addTo(Config config, String hubId) {
         HazelcastConfigs.store(config, hubId, this.registry);

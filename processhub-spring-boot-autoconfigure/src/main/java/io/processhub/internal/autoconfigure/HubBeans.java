@@ -62,6 +62,7 @@ import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.CustomStores;
 import io.processhub.internal.store.jdbc.JdbcMemberTable;
 import io.processhub.internal.store.jdbc.JdbcStates;
+import io.processhub.internal.store.jdbc.MonitoredStates;
 import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.internal.store.jdbc.session.WritableNodes;
@@ -246,19 +247,19 @@ public final class HubBeans {
     DurableStores stores() {
         Duration delay = PropertyValidation.under(DurableDatabase.PREFIX,
                 this.properties.durability()::checkedCheckpointDelay);
+        WriteMonitor monitor = new WriteMonitor(Time::nanos);
         if (!hasCustomStore()) {
             DurableDatabase database = get(DurableDatabase.class);
             // A member that is rejected must not have joined the cluster.
             get(SingleWriterCheck.class);
-            DurableStores plain = DurableStores.monitored(get(RegistryStore.class), get(DurableStates.class), delay,
-                    List.of());
-            return new DurableStores(database.childTable(configuredKeys(), plain.monitor()), plain.states(), delay,
-                    List.of(), plain.monitor());
+            DurableStates states = new MonitoredStates(get(DurableStates.class), monitor);
+            return new DurableStores(database.childTable(configuredKeys(), monitor), states, delay, List.of(), monitor);
         }
         String registry = customStore(RegistryStore.class, "");
         String states = customStore(DurableStates.class, "");
-        return DurableStores.monitored(CustomStores.adapt(dependency(registry, RegistryStore.class), configuredKeys()),
-                CustomStores.adapt(dependency(states, DurableStates.class)), delay, List.of(registry, states));
+        CustomStores custom = new CustomStores(dependency(registry, RegistryStore.class),
+                dependency(states, DurableStates.class), configuredKeys(), monitor);
+        return new DurableStores(custom, custom, delay, List.of(registry, states), monitor);
     }
 
     /**

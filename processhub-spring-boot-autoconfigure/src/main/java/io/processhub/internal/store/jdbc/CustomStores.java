@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.store.WriteMonitor;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
@@ -18,24 +19,46 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adapts the stores that an application supplies. Their exceptions are replaced with ones
  * that the hub expects and that Hazelcast can send to other members.
+ *
+ * @param configured the children whose tombstones are retained, because they would
+ * otherwise be started again
  */
-public final class CustomStores {
+public record CustomStores(RegistryStore registry, DurableStates states, Set<ChildKey> configured,
+        WriteMonitor monitor) implements RegistryStore, DurableStates {
 
-    private CustomStores() {
+    @Override
+    public List<ChildRecord> load(int bucket) {
+        return read(() -> this.registry.load(bucket));
     }
 
-    /**
-     * Adapt a registry store.
-     * @param configured the children whose tombstones are retained, because they would
-     * otherwise be started again
-     */
-    public static RegistryStore adapt(RegistryStore store, Set<ChildKey> configured) {
-        return new Registry(store, configured);
+    @Override
+    public @Nullable StoredState load(ChildKey key) {
+        return read(() -> this.states.load(key));
     }
 
-    /** Adapt a state store. */
-    public static DurableStates adapt(DurableStates states) {
-        return new States(states);
+    @Override
+    public void save(int bucket, List<ChildRecord> written, List<ChildRecord> forgotten) {
+        List<ChildRecord> deleted = forgotten.stream()
+            .filter((row) -> !row.isRemoved() || !this.configured.contains(row.key()))
+            .toList();
+        if (!written.isEmpty() || !deleted.isEmpty()) {
+            this.monitor.run(() -> write(() -> this.registry.save(bucket, written, deleted)));
+        }
+    }
+
+    @Override
+    public void save(Map<ChildKey, StoredState> written) {
+        this.monitor.run(() -> write(() -> this.states.save(written)));
+    }
+
+    @Override
+    public Set<ChildKey> stopped(Collection<ChildKey> keys) {
+        return read(() -> this.registry.stopped(keys));
+    }
+
+    @Override
+    public void forget(Collection<ChildKey> keys) {
+        this.monitor.run(() -> write(() -> this.states.forget(keys)));
     }
 
     private static <T extends @Nullable Object> T read(Supplier<T> read) {
@@ -61,49 +84,6 @@ public final class CustomStores {
             throw new IllegalStateException(
                     "The outcome of a write to the custom durable store is unknown: " + FailureText.withRoot(ex));
         }
-    }
-
-    private record Registry(RegistryStore store, Set<ChildKey> configured) implements RegistryStore {
-
-        @Override
-        public List<ChildRecord> load(int bucket) {
-            return read(() -> this.store.load(bucket));
-        }
-
-        @Override
-        public void save(int bucket, List<ChildRecord> written, List<ChildRecord> forgotten) {
-            List<ChildRecord> deleted = forgotten.stream()
-                .filter((row) -> !row.isRemoved() || !this.configured.contains(row.key()))
-                .toList();
-            if (!written.isEmpty() || !deleted.isEmpty()) {
-                write(() -> this.store.save(bucket, written, deleted));
-            }
-        }
-
-        @Override
-        public Set<ChildKey> stopped(Collection<ChildKey> keys) {
-            return read(() -> this.store.stopped(keys));
-        }
-
-    }
-
-    private record States(DurableStates states) implements DurableStates {
-
-        @Override
-        public @Nullable StoredState load(ChildKey key) {
-            return read(() -> this.states.load(key));
-        }
-
-        @Override
-        public void save(Map<ChildKey, StoredState> states) {
-            write(() -> this.states.save(states));
-        }
-
-        @Override
-        public void forget(Collection<ChildKey> keys) {
-            write(() -> this.states.forget(keys));
-        }
-
     }
 
 }

@@ -12,6 +12,7 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.durability.ChildRecordCodec;
+import io.processhub.internal.store.WriteMonitor;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +28,7 @@ class CustomStoresTest {
 
     private final List<ChildRecord> deleted = new ArrayList<>();
 
-    private final RegistryStore store = CustomStores.adapt(new RegistryStore() {
+    private final RegistryStore store = new CustomStores(new RegistryStore() {
 
         @Override
         public List<ChildRecord> load(int bucket) {
@@ -47,7 +48,7 @@ class CustomStoresTest {
             return Set.of();
         }
 
-    }, Set.of(ChildKey.of("configured")));
+    }, null, Set.of(ChildKey.of("configured")), new WriteMonitor(System::nanoTime));
 
     @Test
     void tombstoneOfAConfiguredChildIsRetained() {
