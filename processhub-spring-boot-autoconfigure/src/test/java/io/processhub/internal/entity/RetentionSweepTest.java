@@ -16,6 +16,7 @@ import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
+import io.processhub.internal.store.jdbc.TestEntityStores;
 import io.processhub.internal.time.Time;
 import io.processhub.support.H2Databases;
 import io.processhub.support.LocalTexts;
@@ -58,7 +59,7 @@ class RetentionSweepTest {
         DataSource database = H2Databases.inMemory();
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
         tables.create(database);
-        JdbcEntityStore table = new JdbcEntityStore(database, tables, "hub", TestApplications.LONG);
+        JdbcEntityStore table = TestEntityStores.of(database, tables, "hub", TestApplications.LONG);
 
         for (int restart = 0; restart < 4; restart++) {
             RetentionSweep sweep = start(Duration.ofMillis(100), new StoredTexts(table));

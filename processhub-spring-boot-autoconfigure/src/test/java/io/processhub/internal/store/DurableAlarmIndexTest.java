@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 import io.processhub.internal.store.jdbc.DurableTables;
-import io.processhub.internal.store.jdbc.JdbcEntityStore;
+import io.processhub.internal.store.jdbc.TestEntityStores;
 import io.processhub.internal.time.Time;
 import io.processhub.support.FrozenTime;
 import io.processhub.support.TestApplications;
@@ -50,7 +50,7 @@ class DurableAlarmIndexTest {
                     return super.getConnection();
                 }
             };
-            AlarmIndex alarms = new DurableAlarmIndex(new JdbcEntityStore(slow, tables, "hub", TestApplications.LONG));
+            AlarmIndex alarms = new DurableAlarmIndex(TestEntityStores.of(slow, tables, "hub", TestApplications.LONG));
             Instant now = Instant.ofEpochMilli(70_000);
 
             try (FrozenTime _ = new FrozenTime()) {

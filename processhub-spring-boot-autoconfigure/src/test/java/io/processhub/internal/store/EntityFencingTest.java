@@ -16,7 +16,7 @@ import javax.sql.DataSource;
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.jdbc.DurableTables;
-import io.processhub.internal.store.jdbc.JdbcEntityStore;
+import io.processhub.internal.store.jdbc.TestEntityStores;
 import io.processhub.internal.time.Time;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.H2Databases;
@@ -103,7 +103,7 @@ class EntityFencingTest {
         };
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
         tables.create(database);
-        StateRows rows = new StateRows(new JdbcEntityStore(database, tables, "hub", TestApplications.LONG), null,
+        StateRows rows = new StateRows(TestEntityStores.of(database, tables, "hub", TestApplications.LONG), null,
                 new WriteMonitor(Time::nanos), InstantSource.system());
         Function<Stream<StateCommand>, Map<ChildKey, StoredState>> execute = (commands) -> rows
             .update(commands.map((command) -> new StateRows.Request(command.key(), command, Attachments.NONE, false, 0))

@@ -23,6 +23,7 @@ import io.processhub.ChildKey;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
+import io.processhub.internal.store.jdbc.TestEntityStores;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Refused;
 import io.processhub.support.PostgresServer;
@@ -247,7 +248,7 @@ class TransactionCostClusterTest {
         try (PostgresServer own = PostgresServer.startOrSkip()) {
             DurableTables tables = new DurableTables(DurableTables.PREFIX);
             tables.create(own.database());
-            JdbcEntityStore store = new JdbcEntityStore(own.database(), tables, "hub", TestApplications.LONG);
+            JdbcEntityStore store = TestEntityStores.of(own.database(), tables, "hub", TestApplications.LONG);
             JdbcTemplate jdbc = new JdbcTemplate(own.database());
             jdbc.execute("alter system set synchronous_standby_names = 'absent'");
             jdbc.execute("alter system set synchronous_commit = on");

@@ -2,7 +2,6 @@ package io.processhub.internal.store.jdbc;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
@@ -17,15 +16,12 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-import javax.sql.DataSource;
-
 import io.processhub.ChildKey;
 import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.jdbc.dialect.CombinedStatements;
 import io.processhub.internal.store.jdbc.dialect.EntityTable;
-import io.processhub.internal.store.jdbc.dialect.RowAddresses;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlFailure;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
@@ -37,27 +33,7 @@ import org.jspecify.annotations.Nullable;
  * that checks the epoch and the version, so no lock outlasts a round trip. Several hubs
  * may share the table.
  */
-public final class JdbcEntityStore implements ConditionalEntityStore {
-
-    private final SqlExecutor executor;
-
-    private final String table;
-
-    private final String hubId;
-
-    private final EntityTable entities;
-
-    /** Create a store. The database is not accessed yet. */
-    public JdbcEntityStore(DataSource database, DurableTables tables, String hubId, Duration timeout) {
-        this(database, new EntityTable(tables.entityTable(), hubId, new RowAddresses(() -> false)), timeout);
-    }
-
-    JdbcEntityStore(DataSource database, EntityTable entities, Duration timeout) {
-        this.executor = new SqlExecutor(database, timeout);
-        this.table = entities.name();
-        this.hubId = entities.hubId();
-        this.entities = entities;
-    }
+public record JdbcEntityStore(SqlExecutor executor, EntityTable entities) implements ConditionalEntityStore {
 
     /**
      * Update the entries one by one, because the update count of a statement for several
@@ -103,9 +79,9 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
     public List<Map.Entry<ChildKey, Long>> scanEmpty(String after, int limit) {
         return this.executor.poll((session) -> session.query(new Sql(session.dialect().inIndexOrder()
                 + "select child_key, case when alarm_at is null and (content is null or content = ?) then epoch else 0 end from "
-                + session.dialect().byPrimaryKey(this.table)
+                + session.dialect().byPrimaryKey(this.entities.name())
                 + " where hub_id = ? and child_key > ? order by hub_id, child_key" + session.dialect().limit(limit),
-                StateEnvelope.of(null, null).encode(), this.hubId, after),
+                StateEnvelope.of(null, null).encode(), this.entities.hubId(), after),
                 (row) -> Map.entry(ChildKey.of(row.getString(1)), row.getLong(2))));
     }
 
@@ -182,7 +158,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
     /** Lock a row, and return whether it meets a condition. */
     boolean lock(SqlSession session, ChildKey key, Expected expected) throws SQLException {
         return session
-            .exists(new Sql("select 1 from " + this.table).add(this.entities.where(key, expected)).add(" for update"));
+            .exists(new Sql("select 1 from " + this.entities.name()).add(this.entities.where(key, expected)).add(" for update"));
     }
 
     /**
@@ -190,7 +166,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
      * was unused.
      */
     boolean skip(SqlSession session, Replace write) throws SQLException {
-        return session.update(new Sql("update " + this.table + " set version = ?", write.entry().version())
+        return session.update(new Sql("update " + this.entities.name() + " set version = ?", write.entry().version())
             .add(this.entities.where(write.key(), write.expected()))) == 1;
     }
 
@@ -215,7 +191,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
     }
 
     private int insert(SqlSession session, List<Insert> rows) throws SQLException {
-        Sql sql = new Sql("insert into " + this.table + " (" + EntityTable.COLUMNS + ") values ").each(rows,
+        Sql sql = new Sql("insert into " + this.entities.name() + " (" + EntityTable.COLUMNS + ") values ").each(rows,
                 "(?, ?, ?, ?, ?, ?)", ", ", (row) -> values(row.key(), row.entry()));
         try {
             return session.update(sql.add(session.dialect().skipDuplicates()));
@@ -234,13 +210,13 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
     }
 
     private int delete(SqlSession session, List<Delete> rows) throws SQLException {
-        session.requireUnlocked(this.table, this.entities.whereKeysOf(rows));
+        session.requireUnlocked(this.entities.name(), this.entities.whereKeysOf(rows));
         return session
-            .update(session.dialect().deleteFrom(this.table).add(this.entities.whereExpected(rows, Delete::expected)));
+            .update(session.dialect().deleteFrom(this.entities.name()).add(this.entities.whereExpected(rows, Delete::expected)));
     }
 
     private List<Object> values(ChildKey key, Entry entry) {
-        return List.of(this.hubId, key.value(), entry.epoch(), entry.version(), EntityTable.content(entry),
+        return List.of(this.entities.hubId(), key.value(), entry.epoch(), entry.version(), EntityTable.content(entry),
                 EntityTable.alarm(entry));
     }
 
@@ -251,7 +227,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
             // With outdated statistics, the database would read and sort a whole backlog
             // for each page.
             String select = session.dialect().inIndexOrder() + "select alarm_at, child_key from "
-                    + session.dialect().byAlarmIndex(session, this.table)
+                    + session.dialect().byAlarmIndex(session, this.entities.name())
                     + " where hub_id = ? and alarm_at between ? and ?";
             long until = now.toEpochMilli();
             if (!session.dialect().sortsIncrementally()) {
@@ -259,12 +235,12 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
                 // ends, so that only the page is sorted.
                 until = session
                     .query(new Sql(select + " order by hub_id, alarm_at" + session.dialect().rowAfter(limit - 1),
-                            this.hubId, from + 1, until), (row) -> row.getLong(1))
+                            this.entities.hubId(), from + 1, until), (row) -> row.getLong(1))
                     .stream()
                     .findFirst()
                     .orElse(until);
             }
-            Sql page = new Sql(select, this.hubId, from, until);
+            Sql page = new Sql(select, this.entities.hubId(), from, until);
             if (after != null) {
                 page.add(" and (alarm_at > ? or child_key > ?)", from, after.key().value());
             }

@@ -104,7 +104,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
                 tables.prefix() + "MESSAGE", hubId, settings.clock());
         this.entities = new EntityTable(tables.entityTable(), hubId,
                 new RowAddresses(() -> this.messages.longSnapshot() != null));
-        this.states = new JdbcEntityStore(database, this.entities, settings.timeout());
+        this.states = new JdbcEntityStore(new SqlExecutor(database, settings.timeout()), this.entities);
         this.tables = List.of(this.entities.name(), this.keys.table(), tables.prefix() + "MESSAGE");
         this.erasure = new JdbcErasureStore(SqlExecutor.forBackground(database, settings.timeout()), this.entities,
                 this.keys, tables.prefix() + "MESSAGE", this.messages.cleanup(), settings.clock(), settings.timeout());

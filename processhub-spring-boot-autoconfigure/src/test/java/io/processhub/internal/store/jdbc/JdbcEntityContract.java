@@ -75,7 +75,7 @@ abstract class JdbcEntityContract extends EntityStoreContract {
     }
 
     private EntityStore store(DurableTables tables, String hubId) {
-        return new JdbcEntityStore(this.database, tables, hubId, Duration.ofMinutes(2));
+        return TestEntityStores.of(this.database, tables, hubId, Duration.ofMinutes(2));
     }
 
     @Override

@@ -175,7 +175,7 @@ class MillionRowsTest {
     }
 
     private Map<String, Runnable> operations(DataSource database) {
-        JdbcEntityStore entities = new JdbcEntityStore(database, TABLES, "hub", TestApplications.LONG);
+        JdbcEntityStore entities = TestEntityStores.of(database, TABLES, "hub", TestApplications.LONG);
         JdbcStates states = new JdbcStates(database, TABLES, "hub", TestApplications.LONG);
         JdbcRegistryStore registry = new JdbcRegistryStore(database, TABLES, "hub", Set.of(), TestApplications.LONG);
         Map<String, Runnable> operations = new LinkedHashMap<>();

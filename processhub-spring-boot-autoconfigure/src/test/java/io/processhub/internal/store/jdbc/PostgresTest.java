@@ -177,7 +177,7 @@ class PostgresTest {
             DataSource driver = new DriverManagerDataSource(url().replace("user=test", "user=demoted"));
             try (HubConnectionPool pool = new HubConnectionPool(driver, new PrimaryServer(), () -> driver,
                     new HubConnectionPool.Settings(2, TestApplications.LONG, Duration.ofHours(1)))) {
-                JdbcEntityStore store = new JdbcEntityStore(pool, TABLES, "hub", TestApplications.LONG);
+                JdbcEntityStore store = TestEntityStores.of(pool, TABLES, "hub", TestApplications.LONG);
                 Set<ChildKey> keys = Set.of(ChildKey.of("a"));
                 Runnable write = () -> store.update(keys, (_, _) -> new EntityStore.Entry(1, 1, null, null));
                 assertThatExceptionOfType(NotStoredException.class).isThrownBy(write::run)
