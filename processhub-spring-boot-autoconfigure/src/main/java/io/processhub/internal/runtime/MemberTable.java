@@ -17,25 +17,18 @@ public interface MemberTable {
     /**
      * Renew the timestamp of a member's row if it exists, and read all rows. Unlike
      * {@link #write} and {@link #read}, this may commit only after it has read.
-     * @return the rows, or none if the table cannot combine the two
      */
-    default List<Row> refresh(Entry entry) {
-        return List.of();
-    }
+    List<Row> refresh(Entry entry);
 
     void delete(List<String> ids);
 
     /**
      * Return whether the table exists only in this JVM's memory, and so has no backups.
      */
-    default boolean isInMemory() {
-        return false;
-    }
+    boolean isInMemory();
 
     /** Return for how long the table has certainly not been restored from a backup. */
-    default Duration unrestoredFor() {
-        return Duration.ZERO;
-    }
+    Duration unrestoredFor();
 
     /**
      * What a member publishes about itself.

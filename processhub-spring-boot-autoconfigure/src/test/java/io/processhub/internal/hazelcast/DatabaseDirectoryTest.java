@@ -24,7 +24,7 @@ class DatabaseDirectoryTest {
     /**
      * A table from which some reads return a backup instead of a running member's row.
      */
-    private static final class RestoredTable implements MemberTable {
+    private static final class RestoredTable implements PlainMemberTable {
 
         private final AtomicLong reads = new AtomicLong();
 

@@ -20,7 +20,7 @@ import static org.awaitility.Awaitility.await;
 class TableHeartbeatTest {
 
     /** A table with the row of one other member. */
-    private static final class OtherMember implements MemberTable {
+    private static final class OtherMember implements PlainMemberTable {
 
         private long beats;
 
@@ -67,7 +67,7 @@ class TableHeartbeatTest {
     void onlyAnUnchangedRowThatStillExistsIsRefreshedInOneStep() {
         List<String> steps = new ArrayList<>();
         List<MemberTable.Row> rows = new ArrayList<>();
-        MemberTable table = new MemberTable() {
+        MemberTable table = new PlainMemberTable() {
 
             @Override
             public void write(Entry entry) {
