@@ -246,12 +246,12 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public int replaceEntities(SqlSession session, EntityTable table, List<Replace> rows) throws SQLException {
-        return PostgresEntitySql.replace(session, table, rows);
+        return CombinedStatements.replace(session, table, rows);
     }
 
     @Override
     public CombinedStatements combinedStatements() {
-        return PostgresEntitySql.INSTANCE;
+        return CombinedStatements.INSTANCE;
     }
 
     @Override
