@@ -26,6 +26,7 @@ import io.processhub.internal.hazelcast.OtherClusterDetector;
 import io.processhub.internal.hazelcast.TlsBarrier;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
+import io.processhub.internal.hazelcast.recovery.ClusterRecovery;
 import io.processhub.internal.hazelcast.tls.ReloadableTlsContext;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.MinMembersBarrier;
@@ -181,7 +182,7 @@ public class HazelcastConfiguration {
                     .getCluster()
                     .getMembers()
                     .stream()
-                    .filter((member) -> member.localMember() || !HazelcastCluster.isCallOnly(member))
+                    .filter((member) -> member.localMember() || !ClusterRecovery.isCallOnly(member))
                     .toList()
                     .size(),
                 properties.cluster().join().minMembers(), joining.maxWait(),
@@ -208,7 +209,7 @@ public class HazelcastConfiguration {
             ObjectProvider<ProcessHubProperties> properties) {
         maps.orderedStream().forEach((some) -> some.addTo(config));
         if (properties.getObject().cluster().callOnly()) {
-            HazelcastCluster.makeCallOnly(config);
+            ClusterRecovery.makeCallOnly(config);
         }
         BackupZones.addTo(config, properties.getObject().cluster().zone());
         String secret = properties.getObject().cluster().secret();

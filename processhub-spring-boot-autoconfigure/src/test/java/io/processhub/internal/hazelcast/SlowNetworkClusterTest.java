@@ -19,8 +19,8 @@ import io.processhub.ChildKey;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
 import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
+import io.processhub.internal.hazelcast.recovery.ClusterRecovery;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.support.Counters;
 import io.processhub.support.Counters.CounterApi;
@@ -94,7 +94,7 @@ class SlowNetworkClusterTest {
     void callOnlyMasterThatRespondsLateIsNotRemovedWithAFailedWorker() {
         try (HazelcastMembers members = new HazelcastMembers(0); NetworkDelay network = new NetworkDelay()) {
             Config callOnly = HazelcastConfigs.of(members.settings);
-            HazelcastCluster.makeCallOnly(callOnly);
+            ClusterRecovery.makeCallOnly(callOnly);
             HazelcastInstance caller = members.start(callOnly);
             HazelcastInstance survivor = members.start();
             HazelcastInstance failing = members.start();

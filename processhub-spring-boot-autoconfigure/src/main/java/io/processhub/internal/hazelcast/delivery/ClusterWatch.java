@@ -20,6 +20,7 @@ import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
 import io.processhub.internal.hazelcast.bridge.LifecycleListeners;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
+import io.processhub.internal.hazelcast.recovery.ClusterRecovery;
 import io.processhub.internal.hazelcast.wire.ProtocolNumber;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.Cluster.Listener;
@@ -187,12 +188,12 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
             this.listener.anyNodeChanged(self, all);
         }
         List<String> nodes = members.stream()
-            .filter((member) -> member.localMember() || !HazelcastCluster.isCallOnly(member))
+            .filter((member) -> member.localMember() || !ClusterRecovery.isCallOnly(member))
             .map(ClusterWatch::id)
             .toList();
         boolean changed = !self.equals(this.lastSelf) || !nodes.equals(this.lastNodes);
         if (changed && nodes.contains(self)) {
-            if (!this.lastNodes.containsAll(nodes) && !HazelcastCluster.isCallOnly(local)) {
+            if (!this.lastNodes.containsAll(nodes) && !ClusterRecovery.isCallOnly(local)) {
                 this.partitions.nodesJoined();
             }
             this.lastSelf = self;

@@ -75,19 +75,7 @@ public final class HazelcastCluster implements Cluster {
         this.hazelcast = hazelcast;
         this.members = hazelcast.getCluster();
         this.hubId = hubId;
-        this.callOnly = isCallOnly(hazelcast.getCluster().getLocalMember());
-    }
-
-    /**
-     * Make a Hazelcast member store no data, and hide it from the coordinators of the
-     * other members.
-     */
-    public static void makeCallOnly(Config config) {
-        ClusterRecovery.makeCallOnly(config);
-    }
-
-    public static boolean isCallOnly(Member member) {
-        return ClusterRecovery.isCallOnly(member);
+        this.callOnly = ClusterRecovery.isCallOnly(hazelcast.getCluster().getLocalMember());
     }
 
     @Override
@@ -182,7 +170,7 @@ public final class HazelcastCluster implements Cluster {
     public boolean isRunningOnAnotherNode() {
         List<CompletableFuture<Boolean>> responses = new ArrayList<>();
         for (Member member : this.hazelcast.getCluster().getMembers()) {
-            if (!member.localMember() && !isCallOnly(member)) {
+            if (!member.localMember() && !ClusterRecovery.isCallOnly(member)) {
                 CompletableFuture<Object> response = invoke(member.getUuid().toString(),
                         new Delivery(this.hubId, false, List.of(), 0));
                 responses.add(response.orTimeout(1, TimeUnit.SECONDS).handle((runs, _) -> Boolean.TRUE.equals(runs)));
@@ -211,7 +199,7 @@ public final class HazelcastCluster implements Cluster {
             .getMembers()
             .stream()
             .findFirst()
-            .filter((oldest) -> isCallOnly(oldest) && !ClusterRecovery.runsOn(oldest)) : Optional.empty();
+            .filter((oldest) -> ClusterRecovery.isCallOnly(oldest) && !ClusterRecovery.runsOn(oldest)) : Optional.empty();
         master.ifPresent((oldest) -> send(oldest.getUuid().toString(), message));
         return master.isPresent();
     }
