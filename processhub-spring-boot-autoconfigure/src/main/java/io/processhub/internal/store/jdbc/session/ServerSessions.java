@@ -89,18 +89,11 @@ public final class ServerSessions {
         }
     }
 
-    /** A query on a connection of its own. */
-    private interface Inspection<T> {
-
-        T run(Connection connection) throws SQLException;
-
-    }
-
     /** Run a query on a new connection. The result is empty if it fails or times out. */
-    private static <T> Optional<T> inspect(DataSource source, Duration timeout, Inspection<T> inspection) {
+    private static <T> Optional<T> inspect(DataSource source, Duration timeout, ConnectionWork<T> inspection) {
         FutureTask<T> query = new FutureTask<>(() -> {
             try (Connection connection = source.getConnection()) {
-                return inspection.run(connection);
+                return inspection.apply(connection);
             }
         });
         CHECK.lock();
@@ -135,10 +128,11 @@ public final class ServerSessions {
 
     /**
      * Obtain a connection, and retry the failures that are temporary until the timeout.
-     * @param firstUse is retried too, because a lazy connection is opened only then
+     * @param firstUse takes over the connection, which it must close if it throws. It is
+     * retried too, because a lazy connection is opened only then.
      */
     public static <T> T connect(DataSource database, Duration timeout, Duration pause,
-            Predicate<SQLException> temporary, FirstUse<T> firstUse) throws SQLException {
+            Predicate<SQLException> temporary, ConnectionWork<T> firstUse) throws SQLException {
         long end = Time.after(timeout);
         while (true) {
             try {
@@ -153,8 +147,8 @@ public final class ServerSessions {
         }
     }
 
-    /** Takes over a new connection, which it must close if it throws. */
-    public interface FirstUse<T> {
+    /** Work on a new connection. */
+    public interface ConnectionWork<T> {
 
         T apply(Connection connection) throws SQLException;
 
