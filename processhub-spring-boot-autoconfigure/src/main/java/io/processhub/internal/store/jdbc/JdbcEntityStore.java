@@ -93,10 +93,8 @@ public record JdbcEntityStore(SqlExecutor executor, EntityTable entities) implem
             throws SQLException {
         Map<ChildKey, Entry> stored = new HashMap<>();
         for (List<ChildKey> part : session.split(keys, (_) -> 0)) {
-            session
-                .query(session.dialect().selectEntities(this.entities, columns, part),
-                        (row) -> Map.entry(SchemaCheck.requireRequested(row.getString("child_key"), part), entry(row)))
-                .forEach((row) -> stored.put(row.getKey(), row.getValue()));
+            stored.putAll(session.queryMap(session.dialect().selectEntities(this.entities, columns, part),
+                    (row) -> SchemaCheck.requireRequested(row.getString("child_key"), part), JdbcEntityStore::entry));
         }
         return stored;
     }

@@ -43,14 +43,10 @@ record KeyTable(String table, String hubId, Duration retention) {
     Map<KeyId, Receipt> find(SqlSession session, Collection<KeyId> keys, long now) throws SQLException {
         Map<String, KeyId> byId = new HashMap<>();
         keys.forEach((key) -> byId.put(id(key), key));
-        Map<KeyId, Receipt> found = new HashMap<>();
         Sql query = session.dialect()
             .whereIdIn("select id, received_at, reply, arguments from " + this.table, List.copyOf(byId.keySet()));
-        session
-            .query(query,
-                    (row) -> Map.entry(Objects.requireNonNull(byId.get(row.getString(1))),
-                            new Receipt(0, row.getLong(2), row.getBytes(3), null, row.getLong(4))))
-            .forEach((row) -> found.put(row.getKey(), row.getValue()));
+        Map<KeyId, Receipt> found = session.queryMap(query, (row) -> Objects.requireNonNull(byId.get(row.getString(1))),
+                (row) -> new Receipt(0, row.getLong(2), row.getBytes(3), null, row.getLong(4)));
         found.values().removeIf((receipt) -> receipt.receivedAt() < now - this.retention.toMillis());
         return found;
     }

@@ -174,13 +174,12 @@ final class MessageTable {
     Map<RowState, Long> lock(SqlSession session, List<RowState> rows, Sql condition) throws SQLException {
         Map<RowState, Long> locked = new HashMap<>();
         for (List<RowState> part : session.split(rows, (_) -> 0)) {
-            session
-                .query(new Sql(
-                        "select slot, id, status, seq from " + session.dialect().byPrimaryKey(this.name) + " where ")
-                    .in("slot", part.stream().map(RowState::slot).toList())
-                    .add(condition)
-                    .add(" for update skip locked"), (row) -> Map.entry(RowState.read(row), row.getLong("seq")))
-                .forEach((row) -> locked.put(row.getKey(), row.getValue()));
+            Sql sql = new Sql(
+                    "select slot, id, status, seq from " + session.dialect().byPrimaryKey(this.name) + " where ")
+                .in("slot", part.stream().map(RowState::slot).toList())
+                .add(condition)
+                .add(" for update skip locked");
+            locked.putAll(session.queryMap(sql, RowState::read, (row) -> row.getLong("seq")));
         }
         locked.keySet().retainAll(Set.copyOf(rows));
         return locked;

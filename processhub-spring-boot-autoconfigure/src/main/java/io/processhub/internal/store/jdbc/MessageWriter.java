@@ -3,7 +3,6 @@ package io.processhub.internal.store.jdbc;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -183,9 +182,7 @@ final class MessageWriter {
                     + session.dialect().byPrimaryKey(this.table.name()) + " where ")
                 .in("slot", part.stream().map(slot).toList())
                 .add(" for update");
-            Map<String, Boolean> rows = new HashMap<>();
-            session.query(sql, (row) -> Map.entry(row.getString(1), row.getBoolean(2)))
-                .forEach((row) -> rows.put(row.getKey(), row.getValue()));
+            Map<String, Boolean> rows = session.queryMap(sql, (row) -> row.getString(1), (row) -> row.getBoolean(2));
             for (StoredMessage message : part) {
                 Boolean hasCompensation = rows.get(message.id());
                 if (hasCompensation == null || (message.compensation() != null && !hasCompensation)) {

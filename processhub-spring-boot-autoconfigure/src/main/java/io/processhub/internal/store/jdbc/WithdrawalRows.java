@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.internal.runtime.TextDigest;
@@ -76,9 +75,6 @@ record WithdrawalRows(SqlExecutor executor, MessageTable table, InstantSource cl
     }
 
     void requestInterrupts(SqlSession session, List<String> slotsOrIds) throws SQLException {
-        if (slotsOrIds.isEmpty()) {
-            return;
-        }
         List<String> requests = slotsOrIds.stream().map(WithdrawalRows::interruptSlot).distinct().sorted().toList();
         for (List<String> part : session.split(requests, (_) -> 0)) {
             Sql upsert = session.dialect()
@@ -135,9 +131,8 @@ record WithdrawalRows(SqlExecutor executor, MessageTable table, InstantSource cl
             .distinct()
             .toList();
         Sql sql = new Sql("select slot, id, queue, seq from " + this.table.name() + " where ").in("slot", slots);
-        List<Map.Entry<String, QueuedRow>> rows = session.query(sql, (row) -> Map.entry(row.getString(1),
-                new QueuedRow(row.getString(2), this.table.kinds().decode(row.getString(3)), row.getLong(4))));
-        return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+        return session.queryMap(sql, (row) -> row.getString(1),
+                (row) -> new QueuedRow(row.getString(2), this.table.kinds().decode(row.getString(3)), row.getLong(4)));
     }
 
 }

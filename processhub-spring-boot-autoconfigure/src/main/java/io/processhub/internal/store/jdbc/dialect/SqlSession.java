@@ -7,7 +7,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
@@ -166,6 +168,14 @@ public class SqlSession {
         List<T> rows = new ArrayList<>();
         execute(sql, (row) -> rows.add(reader.read(row)));
         return rows;
+    }
+
+    /** Read a key and a value from each row. */
+    public <K, V> Map<K, V> queryMap(Sql sql, RowReader<K> key, RowReader<V> value) throws SQLException {
+        Map<K, V> values = new HashMap<>();
+        List<Map.Entry<K, V>> rows = query(sql, (row) -> Map.entry(key.read(row), value.read(row)));
+        rows.forEach((row) -> values.put(row.getKey(), row.getValue()));
+        return values;
     }
 
     /** Return whether a query has any rows. */

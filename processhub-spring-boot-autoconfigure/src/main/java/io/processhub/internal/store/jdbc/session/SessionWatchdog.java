@@ -5,7 +5,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -191,8 +190,8 @@ final class SessionWatchdog {
                 .filter((watch) -> Time.nanos() - watch.begin > this.timeout)
                 .toList();
             if (!old.isEmpty()) {
-                Map<Long, Boolean> idle = new HashMap<>();
-                session.query(new Sql(queries.all()), (row) -> idle.put(row.getLong(1), row.getBoolean(2)) == null);
+                Map<Long, Boolean> idle = session.queryMap(new Sql(queries.all()), (row) -> row.getLong(1),
+                        (row) -> row.getBoolean(2));
                 old.forEach((watch) -> judge(watch, own, queries.singleWriter(), idle));
             }
             return changed;
