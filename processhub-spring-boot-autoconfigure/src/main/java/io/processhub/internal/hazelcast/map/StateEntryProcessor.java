@@ -1,6 +1,5 @@
 package io.processhub.internal.hazelcast.map;
 
-import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -8,11 +7,8 @@ import java.util.Map;
 import java.util.Objects;
 
 import com.hazelcast.map.EntryProcessor;
-import com.hazelcast.nio.ObjectDataInput;
-import com.hazelcast.nio.ObjectDataOutput;
 import io.processhub.ChildKey;
-import io.processhub.internal.hazelcast.wire.Wire;
-import io.processhub.internal.hazelcast.wire.WireSerializable;
+import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.store.StateCommand;
 import io.processhub.internal.store.StateCopy;
@@ -22,17 +18,19 @@ import org.jspecify.annotations.Nullable;
  * Applies commands to the states of children, at most one command per child. Backups
  * receive the changed states instead of the commands, so they cannot diverge.
  */
-public final class StateEntryProcessor implements EntryProcessor<StateKey, StateEntry, StateEntry>, WireSerializable {
+public final class StateEntryProcessor extends WireObject<StateEntryProcessor.Content>
+        implements EntryProcessor<StateKey, StateEntry, StateEntry> {
 
-    private record Content(List<StateCommand> commands) {
+    record Content(List<StateCommand> commands) {
     }
 
+    /** Filled by the first call, because deserialization replaces the content. */
     private final Map<ChildKey, StateCommand> commands = new HashMap<>();
 
     private final Map<ChildKey, @Nullable StateCopy> changes = new HashMap<>();
 
     public StateEntryProcessor(Collection<StateCommand> commands) {
-        commands.forEach((command) -> this.commands.put(command.key(), command));
+        super(WireType.APPLY_STATE_COMMANDS, new Content(List.copyOf(commands)));
     }
 
     /**
@@ -41,6 +39,9 @@ public final class StateEntryProcessor implements EntryProcessor<StateKey, State
      */
     @Override
     public @Nullable StateEntry process(Map.Entry<StateKey, StateEntry> entry) {
+        if (this.commands.isEmpty()) {
+            content().commands().forEach((each) -> this.commands.put(each.key(), each));
+        }
         ChildKey child = entry.getKey().child();
         StateCommand command = Objects.requireNonNull(this.commands.get(child));
         StateEntry stored = entry.getValue();
@@ -60,23 +61,6 @@ public final class StateEntryProcessor implements EntryProcessor<StateKey, State
     @SuppressWarnings({ "unchecked", "rawtypes" })
     public @Nullable EntryProcessor<StateKey, StateEntry, StateEntry> getBackupProcessor() {
         return this.changes.isEmpty() ? null : (EntryProcessor) new StateBackupProcessor(this.changes);
-    }
-
-    @Override
-    public int getClassId() {
-        return WireType.APPLY_STATE_COMMANDS.id();
-    }
-
-    @Override
-    public void writeData(ObjectDataOutput out) throws IOException {
-        Wire.write(out, new Content(List.copyOf(this.commands.values())));
-    }
-
-    @Override
-    public void readData(ObjectDataInput in) throws IOException {
-        for (StateCommand command : Wire.read(in, Content.class).commands()) {
-            this.commands.put(command.key(), command);
-        }
     }
 
 }
