@@ -11,19 +11,10 @@ import java.util.stream.Collectors;
  * values: the creating thread is often an unrelated caller, and its tenant or security
  * context must not leak into them.
  */
-public final class Threads implements ThreadFactory {
+public record Threads(String name, boolean virtual) implements ThreadFactory {
 
     /** The thread for which each thread waits in {@link #runAndWait}. */
     private static final Map<Thread, Thread> DELEGATES = new ConcurrentHashMap<>();
-
-    private final String name;
-
-    private final boolean virtual;
-
-    private Threads(String name, boolean virtual) {
-        this.name = name;
-        this.virtual = virtual;
-    }
 
     /** Return a factory of virtual threads with this name. */
     public static Threads virtual(String name) {
