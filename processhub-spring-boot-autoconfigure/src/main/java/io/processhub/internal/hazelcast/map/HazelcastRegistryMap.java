@@ -20,6 +20,7 @@ import io.processhub.internal.hazelcast.bridge.MapOperations;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.runtime.RegistryMap;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,7 @@ public final class HazelcastRegistryMap implements RegistryMap {
     public CompletionStage<List<@Nullable ChildRecord>> apply(List<RegistryCommand> commands) {
         Map<Integer, List<Integer>> positions = new TreeMap<>();
         for (int i = 0; i < commands.size(); i++) {
-            positions.computeIfAbsent(RegistryBucket.of(commands.get(i).key()), (bucket) -> new ArrayList<>()).add(i);
+            positions.computeIfAbsent(ChildTable.bucketOf(commands.get(i).key()), (bucket) -> new ArrayList<>()).add(i);
         }
         BucketResponses answer = new BucketResponses(commands.stream().map(RegistryCommand::key).toList(),
                 positions.size(), this.timeLimit, this.roundTrip);

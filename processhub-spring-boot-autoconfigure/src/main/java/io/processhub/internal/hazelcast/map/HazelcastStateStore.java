@@ -18,6 +18,7 @@ import com.hazelcast.core.IndeterminateOperationStateException;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.store.AlarmIndex;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.Lineage;
@@ -187,7 +188,7 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
 
     private CompletableFuture<@Nullable StateCopy> send(StateCommand command, boolean strict) {
         StateQueue<StateCommand, StateCopy> queue = (strict ? this.strictQueues : this.queues).computeIfAbsent(
-                RegistryBucket.of(command.key()),
+                ChildTable.bucketOf(command.key()),
                 (_) -> new StateQueue<>(BATCH_TIMEOUT, (batch) -> apply(batch, strict)));
         return queue.send(command);
     }

@@ -12,12 +12,11 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.runtime.ChildTable;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One value of the registry map, which holds the records of many children. Each child
- * belongs to one of {@value #COUNT} buckets, depending on its key.
+ * belongs to one of a fixed number of buckets, depending on its key.
  * <p>
  * Grouping the records allows a batch to be written with single-entry operations, for
  * which Hazelcast waits for the backups. A multi-entry operation would be acknowledged
@@ -25,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * thread may read it.
  */
 public final class RegistryBucket extends WireObject<RegistryBucket.Content> {
-
-    /** The number of buckets. This is part of the wire format. */
-    static final int COUNT = ChildTable.BUCKETS;
 
     /** Compares records and keys, so that a search needs only a key. */
     private static final Comparator<Object> BY_KEY = Comparator
@@ -48,11 +44,6 @@ public final class RegistryBucket extends WireObject<RegistryBucket.Content> {
         super(WireType.BUCKET, new Content(rows));
         this.change = change;
         this.merged = merged;
-    }
-
-    /** Return the number of the bucket for a key. */
-    static int of(ChildKey key) {
-        return ChildTable.bucketOf(key);
     }
 
     /** Create a bucket from records that were loaded from the durable store. */

@@ -22,6 +22,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.size.Size;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,10 +64,10 @@ final class RegistryScan {
         Member self = hazelcast.getCluster().getLocalMember();
         Map<Integer, List<ChildRecord>> viewed = new HashMap<>();
         this.view.forEach(
-                (row) -> viewed.computeIfAbsent(RegistryBucket.of(row.key()), (bucket) -> new ArrayList<>()).add(row));
+                (row) -> viewed.computeIfAbsent(ChildTable.bucketOf(row.key()), (bucket) -> new ArrayList<>()).add(row));
         IMap<Integer, RegistryBucket> map = hazelcast.getMap(mapName);
         Queue<Runnable> pending = new ArrayDeque<>();
-        for (int number = 0; number < RegistryBucket.COUNT; number++) {
+        for (int number = 0; number < ChildTable.BUCKETS; number++) {
             Member owner = partitions.getPartition(number).getOwner();
             if (self.equals(owner) || owner != null && others.contains(owner.getUuid().toString())) {
                 pending.add(request(map, number, viewed.getOrDefault(number, List.of())));

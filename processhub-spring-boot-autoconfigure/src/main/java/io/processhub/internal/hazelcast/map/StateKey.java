@@ -4,6 +4,7 @@ import com.hazelcast.partition.PartitionAware;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
+import io.processhub.internal.runtime.ChildTable;
 
 /**
  * A key of the state map. It places a child's state in the same partition as its registry
@@ -25,7 +26,7 @@ public final class StateKey extends WireObject<String> implements PartitionAware
 
     @Override
     public Integer getPartitionKey() {
-        return RegistryBucket.of(child());
+        return ChildTable.bucketOf(child());
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.processhub.Role;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.runtime.RejectedCommandsException;
 import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcRegistryStore;
@@ -189,7 +190,7 @@ class DurableRegistryMapClusterTest {
     @Test
     void onlySignificantlyChangedRecordsOfBucketAreWritten() {
         apply(creates(2000));
-        assertThat(this.store.saves).hasSize(RegistryBucket.COUNT);
+        assertThat(this.store.saves).hasSize(ChildTable.BUCKETS);
         this.store.saves.clear();
         apply(List.of(create(5000, 2048)));
         assertThat(this.store.saves).containsExactly(1);
@@ -210,13 +211,13 @@ class DurableRegistryMapClusterTest {
         for (int look = 0; look < 3; look++) {
 
             assertThat(scanAll()).hasSize(500);
-            assertThat(this.store.loads).hasSize(RegistryBucket.COUNT).doesNotHaveDuplicates();
+            assertThat(this.store.loads).hasSize(ChildTable.BUCKETS).doesNotHaveDuplicates();
         }
         apply(IntStream.range(0, 500)
             .<RegistryCommand>mapToObj(
                     (i) -> new RegistryCommand.Take(key(i), 2048, Set.of(), HOLDER, Role.ACTIVE, 1, 3072, null))
             .toList());
-        assertThat(this.store.loads).hasSizeLessThanOrEqualTo(2 * RegistryBucket.COUNT);
+        assertThat(this.store.loads).hasSizeLessThanOrEqualTo(2 * ChildTable.BUCKETS);
     }
 
     @Test
@@ -276,7 +277,7 @@ class DurableRegistryMapClusterTest {
         this.store.down = true;
         List<RegistryCommand> commands = new ArrayList<>(List.of(remove(0)));
         int other = IntStream.range(1, 500)
-            .filter((i) -> RegistryBucket.of(key(i)) != RegistryBucket.of(key(0)))
+            .filter((i) -> ChildTable.bucketOf(key(i)) != ChildTable.bucketOf(key(0)))
             .findFirst()
             .orElseThrow();
         commands.add(
@@ -294,7 +295,7 @@ class DurableRegistryMapClusterTest {
         readRecords(200);
         // Another side of a partition starts some of the children.
         for (int i = 0; i < 30; i++) {
-            this.store.save(RegistryBucket.of(key(i)), List.of(create(i, 8192).apply(null)), List.of());
+            this.store.save(ChildTable.bucketOf(key(i)), List.of(create(i, 8192).apply(null)), List.of());
         }
 
         RejectedCommandsException refused = refusal(creates(200));

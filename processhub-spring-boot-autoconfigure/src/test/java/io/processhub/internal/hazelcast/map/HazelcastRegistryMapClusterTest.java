@@ -13,6 +13,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.runtime.RegistryMapContract;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.MapFaults;
@@ -78,8 +79,8 @@ class HazelcastRegistryMapClusterTest extends RegistryMapContract {
     void callToBlockedPartitionTimesOutWithoutBlocking() {
         HazelcastInstance member = members.get(0);
         String hubId = UUID.randomUUID().toString();
-        ChildKey child = MapFaults.childOn(member, RegistryBucket::of);
-        MapFaults.assertTimesOut(member.getMap(HazelcastConfigs.registryName(hubId)), RegistryBucket.of(child),
+        ChildKey child = MapFaults.childOn(member, ChildTable::bucketOf);
+        MapFaults.assertTimesOut(member.getMap(HazelcastConfigs.registryName(hubId)), ChildTable.bucketOf(child),
                 (time) -> new HazelcastRegistryMap(member, hubId, time, () -> Duration.ZERO)
                     .apply(List.of(create(child.value(), 1))),
                 "The registry map did not respond within 200 ms");

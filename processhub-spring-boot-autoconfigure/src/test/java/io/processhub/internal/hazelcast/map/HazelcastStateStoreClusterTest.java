@@ -25,6 +25,7 @@ import com.hazelcast.test.PacketFiltersUtil;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.store.AlarmIndex;
 import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.StateClaim;
@@ -131,7 +132,7 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
             ChildKey child = MapFaults.childOn(pair.get(0), StateKey::new);
             List<StateClaim> sameBatch = IntStream.range(0, 10_000)
                 .mapToObj(HazelcastStateStoreClusterTest::claim)
-                .filter((claim) -> RegistryBucket.of(claim.key()) == RegistryBucket.of(child))
+                .filter((claim) -> ChildTable.bucketOf(claim.key()) == ChildTable.bucketOf(child))
                 .limit(5)
                 .toList();
             StateClaim first = sameBatch.getFirst();

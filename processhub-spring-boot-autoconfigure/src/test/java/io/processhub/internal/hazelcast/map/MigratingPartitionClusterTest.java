@@ -10,6 +10,7 @@ import com.hazelcast.internal.partition.impl.PartitionStateManager;
 import com.hazelcast.test.Accessors;
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestApplications;
@@ -33,7 +34,7 @@ class MigratingPartitionClusterTest {
         try (HazelcastMembers members = new HazelcastMembers(1,
                 (config) -> config.setProperty("hazelcast.invocation.max.retry.count", "20"))) {
             HazelcastInstance member = members.get(0);
-            assertWaits(member, RegistryBucket.of(CHILD),
+            assertWaits(member, ChildTable.bucketOf(CHILD),
                     (roundTrip) -> new HazelcastRegistryMap(member, "hub", TIMEOUT, () -> roundTrip)
                         .apply(List.of(RegistryCommand.read(CHILD)))
                         .toCompletableFuture());
