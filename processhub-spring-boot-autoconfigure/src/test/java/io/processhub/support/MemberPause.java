@@ -108,6 +108,11 @@ public final class MemberPause {
             }
 
             @Override
+            public void send(String node, Message message) {
+                send(Map.of(node, List.of(message)));
+            }
+
+            @Override
             public void remove(String node) {
                 cluster.remove(node);
             }

@@ -57,9 +57,7 @@ public interface Cluster {
     void send(Map<String, List<Message>> mail);
 
     /** Send one message to one node. */
-    default void send(String node, Message message) {
-        send(Map.of(node, List.of(message)));
-    }
+    void send(String node, Message message);
 
     /**
      * Remove a node from the cluster, on all nodes. It may rejoin.
