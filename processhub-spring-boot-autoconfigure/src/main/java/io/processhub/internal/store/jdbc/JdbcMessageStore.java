@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 import io.processhub.ChildKey;
 import io.processhub.HubMessage;
@@ -364,19 +365,15 @@ final class JdbcMessageStore implements MessageStore {
     @Override
     public List<StoredMessage> frontsOf(List<ChildKey> receivers, long now, int limit) {
         String from = "(" + selectOutline("");
+        List<String> inboxes = receivers.stream().map(this.table::inbox).toList();
         return this.executor.execute((session) -> {
             String end = session.dialect().limit(limit) + ")";
             String first = from + " where inbox = ? and due_at between ? and ? order by inbox, due_at, seq" + end;
             String all = String.join(" union all ", first, first,
                     from + " where retry_inbox = ? and retry_at > ?" + end);
             Map<Long, StoredMessage> bySequence = new TreeMap<>();
-            for (int i = 0; i < receivers.size(); i += FRONTS_PER_QUERY) {
-                List<String> inboxes = receivers.stream()
-                    .skip(i)
-                    .limit(FRONTS_PER_QUERY)
-                    .map(this.table::inbox)
-                    .toList();
-                Sql sql = new Sql("").each(inboxes, all, " union all ",
+            for (List<String> part : inboxes.stream().gather(Gatherers.windowFixed(FRONTS_PER_QUERY)).toList()) {
+                Sql sql = new Sql("").each(part, all, " union all ",
                         (name) -> List.of(name, 0L, 0L, name, 1L, now, name, now));
                 MessageTable.query(session, sql, JdbcMessageStore::readOutline)
                     .forEach((row) -> bySequence.put(row.sequence(), row.message()));

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -106,18 +107,16 @@ public final class HikariReserves
 
     @Override
     public boolean isShareExhausted(String type, boolean urgent) {
-        return this.reserves.values()
-            .stream()
-            .flatMap(Optional::stream)
-            .anyMatch((reserve) -> reserve.budget().isExhausted(type, urgent));
+        return budgets().anyMatch((budget) -> budget.isExhausted(type, urgent));
     }
 
     @Override
     public boolean lacksConnections(String type) {
-        return this.reserves.values()
-            .stream()
-            .flatMap(Optional::stream)
-            .anyMatch((reserve) -> reserve.budget().lacksConnections(type));
+        return budgets().anyMatch((budget) -> budget.lacksConnections(type));
+    }
+
+    private Stream<ConnectionBudget> budgets() {
+        return this.reserves.values().stream().flatMap(Optional::stream).map(HikariReserve::budget);
     }
 
     private boolean discover(@Nullable DataSource source) {
