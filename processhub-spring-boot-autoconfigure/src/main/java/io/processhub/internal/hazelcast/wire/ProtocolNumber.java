@@ -22,9 +22,6 @@ public final class ProtocolNumber {
     /** The member attribute that announces the number. */
     public static final String ATTRIBUTE = "processhub.protocol-number";
 
-    /** The attribute of protocols up to 4, whose members reject only lower numbers. */
-    private static final String FORMER_ATTRIBUTE = "processhub.protocol";
-
     private static final String ACTION = "Stop all members before you start a version of ProcessHub with another protocol number.";
 
     private ProtocolNumber() {
@@ -35,11 +32,7 @@ public final class ProtocolNumber {
      * must do so, because it stores a share of the maps.
      */
     public static void announce(Config config) {
-        config.getMemberAttributeConfig().setAttribute(ATTRIBUTE, OWN).setAttribute(FORMER_ATTRIBUTE, "0");
-    }
-
-    private static @Nullable String of(Map<String, String> attributes) {
-        return attributes.getOrDefault(ATTRIBUTE, attributes.get(FORMER_ATTRIBUTE));
+        config.getMemberAttributeConfig().setAttribute(ATTRIBUTE, OWN);
     }
 
     /** Return whether a member announces another number than the local one. */
@@ -79,15 +72,15 @@ public final class ProtocolNumber {
     public static @Nullable String conflictWith(Collection<Member> members, Member local) {
         return members.stream()
             .map(Member::getAttributes)
-            .filter((attributes) -> of(attributes) != null)
+            .filter((attributes) -> attributes.containsKey(ATTRIBUTE))
             .findFirst()
             .map((oldest) -> conflict(local.getAttributes(), oldest))
             .orElse(null);
     }
 
     private static @Nullable String conflict(Map<String, String> joining, Map<String, String> running) {
-        String theirs = of(running);
-        String own = of(joining);
+        String theirs = running.get(ATTRIBUTE);
+        String own = joining.get(ATTRIBUTE);
         return (own == null || theirs == null || own.equals(theirs)) ? null : "A member with ProcessHub protocol " + own
                 + " cannot join a cluster that uses protocol " + theirs + ".";
     }
