@@ -195,11 +195,13 @@ public final class HazelcastCluster implements Cluster {
      * so instead.
      */
     private boolean sendToCallOnlyMaster(Message message) {
-        Optional<Member> master = (message instanceof VotingMessage.RemovalRequest) ? this.hazelcast.getCluster()
-            .getMembers()
-            .stream()
-            .findFirst()
-            .filter((oldest) -> ClusterRecovery.isCallOnly(oldest) && !ClusterRecovery.runsOn(oldest)) : Optional.empty();
+        Optional<Member> master = (message instanceof VotingMessage.RemovalRequest)
+                ? this.hazelcast.getCluster()
+                    .getMembers()
+                    .stream()
+                    .findFirst()
+                    .filter((oldest) -> ClusterRecovery.isCallOnly(oldest) && !ClusterRecovery.runsOn(oldest))
+                : Optional.empty();
         master.ifPresent((oldest) -> send(oldest.getUuid().toString(), message));
         return master.isPresent();
     }

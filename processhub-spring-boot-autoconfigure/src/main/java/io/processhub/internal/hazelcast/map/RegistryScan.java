@@ -63,8 +63,8 @@ final class RegistryScan {
         PartitionService partitions = hazelcast.getPartitionService();
         Member self = hazelcast.getCluster().getLocalMember();
         Map<Integer, List<ChildRecord>> viewed = new HashMap<>();
-        this.view.forEach(
-                (row) -> viewed.computeIfAbsent(ChildTable.bucketOf(row.key()), (bucket) -> new ArrayList<>()).add(row));
+        this.view.forEach((row) -> viewed.computeIfAbsent(ChildTable.bucketOf(row.key()), (bucket) -> new ArrayList<>())
+            .add(row));
         IMap<Integer, RegistryBucket> map = hazelcast.getMap(mapName);
         Queue<Runnable> pending = new ArrayDeque<>();
         for (int number = 0; number < ChildTable.BUCKETS; number++) {

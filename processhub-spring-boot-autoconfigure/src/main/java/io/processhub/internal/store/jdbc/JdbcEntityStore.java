@@ -155,8 +155,8 @@ public record JdbcEntityStore(SqlExecutor executor, EntityTable entities) implem
 
     /** Lock a row, and return whether it meets a condition. */
     boolean lock(SqlSession session, ChildKey key, Expected expected) throws SQLException {
-        return session
-            .exists(new Sql("select 1 from " + this.entities.name()).add(this.entities.where(key, expected)).add(" for update"));
+        return session.exists(new Sql("select 1 from " + this.entities.name()).add(this.entities.where(key, expected))
+            .add(" for update"));
     }
 
     /**
@@ -209,8 +209,9 @@ public record JdbcEntityStore(SqlExecutor executor, EntityTable entities) implem
 
     private int delete(SqlSession session, List<Delete> rows) throws SQLException {
         session.requireUnlocked(this.entities.name(), this.entities.whereKeysOf(rows));
-        return session
-            .update(session.dialect().deleteFrom(this.entities.name()).add(this.entities.whereExpected(rows, Delete::expected)));
+        return session.update(session.dialect()
+            .deleteFrom(this.entities.name())
+            .add(this.entities.whereExpected(rows, Delete::expected)));
     }
 
     private List<Object> values(ChildKey key, Entry entry) {

@@ -164,8 +164,8 @@ abstract class BusyDatabaseContract {
         switch (store) {
             case "state" -> new JdbcStates(database, TABLES, "hub", limit)
                 .save(Map.of(ChildKey.of(key), new StoredState(1, epoch, 1, new byte[1])));
-            case "entity" -> TestEntityStores.of(database, TABLES, "hub", limit).update(Set.of(ChildKey.of(key)),
-                    (_, _) -> new EntityStore.Entry(epoch, 1, null, null));
+            case "entity" -> TestEntityStores.of(database, TABLES, "hub", limit)
+                .update(Set.of(ChildKey.of(key)), (_, _) -> new EntityStore.Entry(epoch, 1, null, null));
             default -> new JdbcRegistryStore(database, TABLES, "hub", Set.of(), limit).save(7,
                     List.of(JdbcRegistryContract.row(key, epoch, 1, 1, 0)), List.of());
         }
