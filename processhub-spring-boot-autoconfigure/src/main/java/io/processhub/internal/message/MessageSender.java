@@ -54,15 +54,12 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** Spares all other threads the query in {@link #delivered}. */
-    private static final ThreadLocal<Boolean> hasSent = ThreadLocal.withInitial(() -> false);
-
     /** Send a message, and return its ID. */
     public String send(HubMessage message, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers) {
         EventLoops.warnIfBlocked(ProcessHubOperations.class, "send");
         MessageStore store = this.commits.requireDatabase().messages();
         String sender = currentSender(message.group());
-        hasSent.set(true);
+        UnitOfWork.sentOnThisThread();
         StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
                 store::slotOf)
             .encode(message, sender, this.settings.entities().clock().instant(), (call) -> context(call, sender));
@@ -89,8 +86,7 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
     public CompletableFuture<Void> delivered(List<ChildKey> children, Duration timeout) {
         TransactionalStore database = this.settings.store().database();
         List<ChildKey> others = children.stream().filter((key) -> !key.equals(ChildIdentity.currentKey())).toList();
-        // Each call of a child has a new thread.
-        if (database == null || others.isEmpty() || !(hasSent.get() || ChildIdentity.isInCall())) {
+        if (database == null || others.isEmpty() || !UnitOfWork.mayHaveSent()) {
             return CompletableFuture.allOf();
         }
         String sender = currentSender(null);
