@@ -90,7 +90,8 @@ import org.springframework.util.MimeTypeUtils;
  * empty although {@code next} leads to further ones. A schedule that does not respond
  * within 2 seconds is shown as unavailable. {@code erase} returns 400 for an {@code id}
  * or {@code prefix} that begins with <code>&#64;entity/</code>, and its audit event
- * contains the counts and {@code dryRun}.
+ * contains the counts and {@code dryRun}. An erasure continues if its request is
+ * disconnected, and the dashboard of that member shows its result for ten minutes.
  * <p>
  * The row of a discarded pending message remains, without its arguments, for
  * {@code processhub.durability.key-retention} or until it is erased.
@@ -131,6 +132,9 @@ import org.springframework.util.MimeTypeUtils;
  * within 5 seconds, the page grays out and disables its actions. The top bar selects the
  * hub, and a search for children can be shared by its URL. An entity's page shows the
  * last move of its range, which may have happened before the entity was created.
+ * <p>
+ * When the operator confirms an action, the page determines its outcome again. It asks
+ * again if the kind of outcome has changed, or if a count has changed by over a tenth.
  */
 @WebEndpoint(id = "processhub", defaultAccess = Access.READ_ONLY)
 public final class ProcessHubEndpoint {
@@ -239,6 +243,9 @@ public final class ProcessHubEndpoint {
      * or words in the receiver, method or error ({@code messages})
      * @param prefix the beginning of the IDs to list ({@code entities})
      * @param group the group to filter by ({@code messages})
+     * @param role {@code active} to select by the active replica and the child's own
+     * state, as the counts do, or {@code standby}. By default, {@code member} and
+     * {@code state} match any replica ({@code children})
      * @return the requested part, or a problem that explains why the request was rejected
      */
     @ReadOperation
@@ -246,11 +253,12 @@ public final class ProcessHubEndpoint {
             @Nullable String tag, @Nullable String member, @Nullable String state, @Nullable String limit,
             @Nullable String after, @Nullable String id, @Nullable String join, @Nullable String leave,
             @Nullable String weight, @Nullable String type, @Nullable String search, @Nullable String prefix,
-            @Nullable String group) {
+            @Nullable String group, @Nullable String role) {
         if (Dashboard.owns(hub)) {
             return this.dashboard.read(context, part);
         }
-        Query query = new Query(tag, member, state, limit, after, id, join, leave, weight, type, search, prefix, group);
+        Query query = new Query(tag, member, state, limit, after, id, join, leave, weight, type, search, prefix, group,
+                role);
         return EndpointResponses.of(OK, values(context), () -> part(context, find(hub), part, query));
     }
 

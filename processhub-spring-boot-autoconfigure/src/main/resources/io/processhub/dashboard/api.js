@@ -1,7 +1,6 @@
 /** Sends requests to the endpoint. URLs are relative to the page, so they work under any path prefix. */
 
 const READ_TIMEOUT = 5_000;
-const ACTION_TIMEOUT = 60_000;
 const SESSION = "@dashboard/session";
 
 /** The second header keeps Spring Security from showing a password prompt, or returning to this URL after a login. */
@@ -10,7 +9,7 @@ const HEADERS = { Accept: "application/json, application/problem+json", "X-Reque
 /** Fields whose keys belong to the application. */
 const USER_DATA = new Set(["args", "metadata", "labels", "gains", "losses"]);
 
-/** A failed request. Its kind is `lost` (no response), `login`, `forbidden` or `rejected`. */
+/** A failed request. Its kind is `lost` (no response), `login`, `forbidden` or `rejected`. `memberLeft` means that it named a member that is gone. */
 export class RequestError extends Error {
   constructor(kind, message, status, problem) {
     super(message);
@@ -38,7 +37,7 @@ async function send(url, options, timeout) {
   let response;
   let body;
   try {
-    response = await fetch(url, { ...options, cache: "no-store", redirect: "manual", signal: AbortSignal.timeout(timeout) });
+    response = await fetch(url, { ...options, cache: "no-store", redirect: "manual", signal: timeout && AbortSignal.timeout(timeout) });
     const text = await response.text();
     body = text && /json/.test(response.headers.get("Content-Type")) ? camelCase(JSON.parse(text, exact)) : undefined;
   } catch (error) {
@@ -70,7 +69,26 @@ export const query = (parameters) =>
 
 const path = (hub, part) => `./${encodeURIComponent(hub)}/${part}`;
 
-export const read = async (hub, part, parameters = {}) => (await get(`${path(hub, part)}?${query(parameters)}`)).body;
+/** The endpoint words its rejections for callers of the API. Replace those that the state of the hub explains. */
+async function explain(error, hub, { member, leave }) {
+  const named = member || leave;
+  const summary = error.kind === "rejected" && (error.status === 503 || (error.status === 400 && named))
+    && await get(path(hub, "summary")).then(({ body }) => body, () => undefined);
+  if (!summary) {
+    return error;
+  }
+  if (error.status === 400) {
+    error.memberLeft = !summary.members.some(({ id, status }) => status !== "UNREACHABLE" && (id === named || id.startsWith(`${named}#`)));
+    error.message = error.memberLeft ? "The member is no longer in the hub." : error.message;
+  } else if (!summary.alive || !summary.quorum.held) {
+    error.uncertain = true;
+    error.message = summary.alive ? "The member that serves this page has no quorum." : "The hub is not running on the member that serves this page.";
+  }
+  return error;
+}
+
+export const read = (hub, part, parameters = {}) => get(`${path(hub, part)}?${query(parameters)}`)
+  .then(({ body }) => body, async (error) => Promise.reject(await explain(error, hub, parameters)));
 
 /** Whether the application expects the CSRF cookie's value, as Spring Security's `csrf.spa()` does, instead of the masked token. */
 let sendCookie = false;
@@ -103,13 +121,21 @@ export async function openSession() {
   return { ...body, mayAct: body.writable && await mayPost(headers) };
 }
 
-/** Perform an action. The CSRF token is fetched each time, because a login in another tab replaces it. */
+/**
+ * Perform an action, and wait for as long as the hub works on it. The CSRF token is fetched each time, because a login in another tab
+ * replaces it.
+ */
 export async function act(hub, operation, fields) {
   const { headers } = await get(SESSION);
   try {
-    return (await post(path(hub, operation), fields, csrfHeader(headers), ACTION_TIMEOUT)).body;
+    return (await post(path(hub, operation), fields, csrfHeader(headers))).body;
   } catch (error) {
-    error.message += error.kind === "lost" ? " The action may still have taken effect." : "";
+    await explain(error, hub, fields);
+    if (error.kind === "rejected" && [404, 504].includes(error.status)) {
+      error.message = error.status === 404 ? "Nothing was changed, because the action's target no longer exists." : "The hub has not confirmed the action in time.";
+    }
+    const uncertain = error.kind === "lost" || error.status === 504 || error.uncertain;
+    error.message += uncertain && !fields.dryRun ? " The action may still take effect." : "";
     throw error;
   }
 }

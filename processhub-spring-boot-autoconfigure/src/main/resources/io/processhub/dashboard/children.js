@@ -1,4 +1,4 @@
-import { pauseOrResume, pauseOrResumeAll, restartParked } from "./actions.js";
+import { pauseMessages, pauseOrResume, pauseOrResumeAll, restartParked } from "./actions.js";
 import { read } from "./api.js";
 import { h } from "./dom.js";
 import { PAGE_SIZE, filterForm, pager } from "./lists.js";
@@ -23,11 +23,13 @@ const filters = (context) => filterForm(context, (input, select) => [
   input("tag", "Tag", "Exact tag"),
   select("state", "State", [ALL, ...Object.entries(STATES).map(([state, [label]]) => [state, label]), ["FAILING", "Failing repeatedly"]]),
   select("member", "Member", [ALL, ...memberOptions(context.summary)]),
+  (context.params.role || context.summary.members.some(({ standby }) => standby > 0))
+    && select("role", "Replica", [["", "Any"], ["active", "Active"], ["standby", "Standby"]]),
 ]);
 
 const errorLine = (error) => error && h("code", { class: "error", title: error }, error);
 
-/** The filters also match these replicas, so each shows its member, and its state unless it is running. */
+/** The filters can also match these replicas, so each shows its member, and its state unless it is running. */
 const otherReplicas = (summary, child) => child.replicas.filter((replica) => replica !== mainReplica(child)).map((replica) =>
   h("small", {}, `${replica.role === "ACTIVE" ? "Also" : "Standby"} on ${memberName(summary, replica.member)} `,
     replicaState(summary, replica) !== "RUNNING" && statePill(replicaState(summary, replica))));
@@ -44,29 +46,38 @@ function rows(context, found) {
   ], found, (child) => child.id);
 }
 
-function nothingFound({ summary, params }) {
-  if (params.member && !isInHub(summary, params.member)) {
+function nothingFound({ params }, { memberLeft }) {
+  if (memberLeft) {
     return empty("This member is not in the hub.");
   }
   return empty("No children match. ", params.search && h("a", { href: href("child", { id: params.search }) }, "Check whether a child with this exact ID has ended."));
 }
 
+/** Entities cannot be paused, but their messages can. */
+function pauseAll(context) {
+  const { params, summary } = context;
+  const field = ["tag", "type"].find((name) => params[name]);
+  return field === "type" && summary.entityTypes.includes(params.type) ? summary.messages && pauseMessages(context, { type: params.type })
+    : field && pauseOrResumeAll(context, field, params[field]);
+}
+
 export const children = {
   title: () => "Children",
 
-  async load(hub, { search, type, tag, state, member, after }, earlier, summary) {
-    return member && !isInHub(await summary, member) ? {} : read(hub, "children", { search, type, tag, state, member, after, limit: PAGE_SIZE });
+  async load(hub, { search, type, tag, state, member, role, after }, earlier, summary) {
+    return member && !isInHub(await summary, member) ? { memberLeft: true }
+      : read(hub, "children", { search, type, tag, state, member, role, after, limit: PAGE_SIZE })
+        .catch((error) => (error.memberLeft ? { memberLeft: true } : Promise.reject(error)));
   },
 
   render(context, page) {
-    const field = ["tag", "type"].find((name) => context.params[name]);
     return [
       h("div", { class: "title" }, heading("Children"),
         h("div", { class: "buttons" }, context.summary.states.FAILED > 0 && restartParked(context, context.params),
-          field && pauseOrResumeAll(context, field, context.params[field]))),
+          pauseAll(context))),
       h("section", { id: "children", class: "card", "aria-label": "Children" },
         filters(context),
-        page && (page.children?.length > 0 ? rows(context, page.children) : nothingFound(context)),
+        page && (page.children?.length > 0 ? rows(context, page.children) : nothingFound(context, page)),
         pager(context, page, countChildren(page?.children?.length ?? 0))),
     ];
   },

@@ -1,11 +1,12 @@
-import { cancelDialog, clearResult, isEditing } from "./actions.js";
 import { openSession, read } from "./api.js";
 import { child } from "./child.js";
 import { children } from "./children.js";
+import { cancelDialog, isEditing } from "./dialog.js";
 import { patch } from "./dom.js";
 import { entities, entity } from "./entities.js";
 import { banner, bar } from "./frame.js";
 import { messages } from "./messages.js";
+import { clearResult, showErasures } from "./notices.js";
 import { overview } from "./overview.js";
 import { currentRoute, href, remember } from "./route.js";
 import { schedules } from "./schedules.js";
@@ -49,6 +50,7 @@ function render() {
   main.classList.toggle("stale", stale);
   patch(document.getElementById("bar"), bar(page));
   patch(document.getElementById("banner"), banner(page));
+  showErasures(stale ? undefined : summary);
   patch(main, summary && view.render(context, data));
   // Also recover the focus if its element has disappeared, as the Stop button does.
   if (summary && (focusHeading || (focused && document.activeElement === document.body))) {

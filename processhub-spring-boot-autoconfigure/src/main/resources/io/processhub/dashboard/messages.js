@@ -3,13 +3,17 @@ import { read } from "./api.js";
 import { h } from "./dom.js";
 import { PAGE_SIZE, filterForm, pager } from "./lists.js";
 import { href } from "./route.js";
-import { SHOW_VALUES, card, childLink, code, count, duration, empty, errorText, heading, number, relativeTime, table } from "./widgets.js";
+import { SHOW_VALUES, card, childLink, code, count, date, duration, empty, errorText, heading, number, relativeTime, table } from "./widgets.js";
 
 /** The pauses, limits and backlogs of messages, and the stored messages in one state in the order of their times. */
 
 const GROUPS = 5;
 
-const KINDS = [["dead", "Dead letters"], ["pending", "Pending"], ["compensated", "Compensated"]];
+/** The hub counts the causes of the oldest 2,000 due messages. A filter on the cause searches as many, in pages. */
+const SEARCH_SIZE = 200;
+const SEARCH_PAGES = 10;
+
+const KINDS = [["dead", "Dead letters"], ["pending", "Pending"], ["due", "Due"], ["compensated", "Compensated"]];
 
 const args = (message) => (message.argsStatus === "SHOWN" ? code(message.args, `Arguments of ${message.id}`)
   : h("span", { class: "quiet" }, message.argsStatus === "HIDDEN" ? `Hidden. See ${SHOW_VALUES}.` : "Too large to show."));
@@ -50,8 +54,10 @@ export const messageRows = (context, found) => table([
 
 const allowance = (total, perGroup) => [total ?? "Any", perGroup && h("small", {}, `${perGroup} per group`)];
 
+const dueLink = (found, filters) => h("a", { href: href("messages", { state: "due", ...filters }) }, number(found));
+
 const backlog = [
-  ["Due messages", ({ due }) => number(due)],
+  ["Due messages", ({ due, group }) => (group ? dueLink(due, { group }) : number(due))],
   ["Longest wait", ({ due, oldestSeconds }) => (due > 0 ? duration(oldestSeconds * 1000) : "None")],
 ];
 
@@ -72,17 +78,20 @@ const selectorKey = ({ type, limit, group }) => JSON.stringify([type, limit, gro
 const lines = (render) => (same) => same.map((pause) => h("div", {}, render(pause)));
 
 /** The pauses with one selector share a row, because they end together. */
-const pauses = (context, found) => card("pauses", "Pauses", h("span", { class: "quiet" }, count(found.count, "pause")),
-  table([
+function pauses(context, found) {
+  const rows = [...Map.groupBy(found.pauses, selectorKey).values()].slice(0, PAGE_SIZE);
+  const shown = rows.flat().length;
+  return card("pauses", "Pauses", h("span", { class: "quiet" }, shown < found.count && `The first ${shown} of `, count(found.count, "pause")), table([
     ["Messages of", ([pause]) => selection(pause), "lead wide"],
     ["Set by", lines(({ by, since }) => [by, " ", h("span", { class: "quiet" }, relativeTime(since))]), "lead"],
     ["Ends", lines(({ until }) => (until ? relativeTime(until) : "When resumed"))],
     actions(context, (same) => resumeMessages(context, same)),
-  ], [...Map.groupBy(found.pauses, selectorKey).values()].slice(0, PAGE_SIZE), ([pause]) => selectorKey(pause)));
+  ], rows, ([pause]) => selectorKey(pause)));
+}
 
 const causes = (waiting = {}) => Object.keys(waiting).length > 0 && card("causes", "Why the oldest due messages wait", null, table([
   ["Cause", ([cause]) => CAUSES[cause], "lead wide"],
-  ["Messages", ([, found]) => number(found.count)],
+  ["Messages", ([cause, found]) => dueLink(found.count, { cause })],
 ], Object.entries(waiting), ([cause]) => cause));
 
 /** List the largest backlogs, followed by the oldest of the others. */
@@ -99,8 +108,9 @@ function groups(context, { count: total, largest = [], oldest = [] }) {
 /** The filters of the list also select what these actions apply to. */
 function bulkActions(context, page) {
   const { state, type, group, search } = context.params;
-  if (state === "pending") {
-    return [(type || group) && pauseMessages(context, { type, group }), page?.messages?.length > 0 && discardPending(context, { type, group, search })];
+  if (state === "pending" || state === "due") {
+    return [(type || group) && pauseMessages(context, { type, group }),
+      state === "pending" && page?.messages?.length > 0 && discardPending(context, { type, group, search })];
   }
   return page?.messages?.[0]?.state === "DEAD" && !type && !group && retryOrDiscardAll(context, search?.trim());
 }
@@ -108,17 +118,40 @@ function bulkActions(context, page) {
 /** A member that only calls does not count the backlog. */
 const unlessCallOnly = (error) => (error.status === 409 ? null : Promise.reject(error));
 
+/** Pending messages are listed in the order of their times, so the due ones come first. */
+async function loadDue(hub, filters, cause) {
+  const found = [];
+  let next = filters.after;
+  for (let pages = 0; pages === 0 || (cause && next && found.length < PAGE_SIZE && pages < SEARCH_PAGES); pages++) {
+    const page = await read(hub, "messages", { ...filters, state: "pending", after: next, limit: cause ? SEARCH_SIZE : PAGE_SIZE });
+    const due = page.messages.filter(({ dueAt }) => date(dueAt) <= Date.now());
+    found.push(...due.filter((message) => !cause || message.cause === cause));
+    next = due.length === page.messages.length ? page.next : undefined;
+  }
+  return { messages: found, next };
+}
+
+/** Without a chosen state, open the dead letters if there are any, and otherwise the pending messages. The list then keeps its state. */
+async function loadPage(hub, { state: chosen, cause, type, group, search, after }, earlier) {
+  const filters = { type, group, search, after };
+  const state = chosen || earlier?.state || "dead";
+  const page = await (state === "due" ? loadDue(hub, filters, cause) : read(hub, "messages", { ...filters, state, limit: PAGE_SIZE }));
+  return chosen || earlier || page.messages?.length > 0 ? { ...page, state } : loadPage(hub, { ...filters, state: "pending" });
+}
+
 export const messages = {
   title: () => "Messages",
 
-  async load(hub, { state, type, group, search, after }, earlier, summary) {
-    return (await summary).messages && Promise.all([read(hub, "messages", { state, type, group, search, after, limit: PAGE_SIZE }),
+  async load(hub, params, earlier, summary) {
+    return (await summary).messages && Promise.all([loadPage(hub, params, earlier?.[0]),
       read(hub, "message-pauses"), read(hub, "message-groups", { limit: GROUPS }).catch(unlessCallOnly)]);
   },
 
-  render(context, loaded) {
+  render(given, loaded) {
     const [page, paused, backlogs] = loaded || [];
-    const { type, group, search } = context.params;
+    const context = { ...given, params: { state: page?.state, ...given.params } };
+    const { state, type, group, search } = context.params;
+    const cause = state === "due" && context.params.cause;
     return [
       h("div", { class: "title" }, heading("Messages"), h("div", { class: "buttons" }, bulkActions(context, page))),
       paused?.count > 0 && pauses(context, paused),
@@ -128,9 +161,10 @@ export const messages = {
       h("section", { key: "messages", id: "messages", class: "card", "aria-label": "Messages" },
         !context.summary.messages ? empty("Messages need a database. See processhub.durability.store.") : [
           filterForm(context, (input, select) => [select("state", "State", KINDS), input("search", "Search", "Receiver, method or error"),
-            input("type", "Type", "Exact type"), input("group", "Group", "Exact group")]),
+            input("type", "Type", "Exact type"), input("group", "Group", "Exact group"),
+            state === "due" && select("cause", "Status", [["", "All"], ...Object.entries(CAUSES)])]),
           page && (page.messages?.length > 0 ? messageRows(context, page.messages)
-            : empty(search || type || group ? "No messages on this page match the filters." : "No messages are in this state.")),
+            : empty(search || type || group || cause ? "No messages on this page match the filters." : "No messages are in this state.")),
           pager(context, page, count(page?.messages?.length ?? 0, "message")),
         ]),
     ];

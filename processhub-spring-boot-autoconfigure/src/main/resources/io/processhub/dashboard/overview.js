@@ -22,6 +22,10 @@ const line = (text) => text && h("p", {}, text);
 
 const showAll = (label, params, view = "children") => h("a", { class: "button", href: href(view, params), "aria-label": `Show all ${label}` }, "Show all");
 
+/** Link to the children that a member holds in a role. A restarted member shares its address with its lost predecessor. */
+const heldBy = ({ members }, { id }, role) =>
+  href("children", { member: members.some((other) => other.id !== id && address(other.id) === address(id)) ? id : address(id), role });
+
 /** The hub stops counting messages at this number. */
 const MAX_COUNT = 10_000;
 
@@ -41,15 +45,15 @@ function issues(context) {
       issue(tone, state, `${children(states[state])} ${states[state] === 1 ? "is" : "are"} ${adjective}`,
         [examples[state].every(({ error }) => !error) && line(explanation),
           examples[state].map(({ id, error }) => h("p", { key: id, class: "example" }, childLink(id), error && h("code", { title: error }, error)))],
-        h("div", { class: "buttons" }, state === "FAILED" && restartParked(context, {}), showAll(`${adjective} children`, { state })))),
+        h("div", { class: "buttons" }, state === "FAILED" && restartParked(context, {}), showAll(`${adjective} children`, { state, role: state === "FAILING" ? "" : "active" })))),
     messages?.dead > 0 && issue("bad", "dead", countMessages(messages.dead, "dead letter"),
-      line("Dead letters are kept until you retry or discard them."), showAll("dead letters", {}, "messages")),
+      line("Dead letters are kept until you retry or discard them."), showAll("dead letters", { state: "dead" }, "messages")),
     messages?.late && issue("warn", "late", "Messages are late",
       line(`${countMessages(messages.due, "message")} due. One could have started ${duration(messages.overdueSeconds * 1000)} ago.`),
-      showAll("pending messages", { state: "pending" }, "messages")),
+      showAll("due messages", { state: "due" }, "messages")),
     messages?.waiting.RELEASE && issue("warn", "release", "Messages wait for a release",
       line(`The running release cannot execute ${count(messages.waiting.RELEASE.count, "message")}. Later messages of the same senders wait too.`),
-      showAll("waiting messages", { state: "pending" }, "messages")),
+      showAll("waiting messages", { state: "due", cause: "RELEASE" }, "messages")),
     warnings.map(({ title, detail }) => issue("warn", title, title, line(detail))),
     movesPaused && issue("warn", "moves", "Moves are paused", line("Children move only if their member leaves or is lost."), resumeMoves(context)),
   ].flat().filter(Boolean);
@@ -63,7 +67,7 @@ function attention(context) {
 
 const tiles = ({ states }) => h("nav", { id: "states", "aria-label": "Children by state" },
   Object.entries(STATES).map(([state, [label, tone, title]]) =>
-    h("a", { key: state, class: `tile ${states[state] ? tone : "plain"}`, "data-state": state, href: href("children", { state }), title },
+    h("a", { key: state, class: `tile ${states[state] ? tone : "plain"}`, "data-state": state, href: href("children", { state, role: "active" }), title },
       h("span", {}, label), h("strong", {}, number(states[state] ?? 0)))));
 
 function memberTable(context) {
@@ -71,13 +75,18 @@ function memberTable(context) {
   const most = Math.max(1, ...summary.members.map((member) => member.active));
   const differ = (field) => new Set(summary.members.map((member) => member[field])).size > 1;
   const notes = (member) => [member.id === summary.localMember && "serves this page", member.version && `version ${member.version}`,
-    differ("weight") && `weight ${member.weight}`, member.standby > 0 && count(member.standby, "standby")].filter(Boolean).join(" · ");
+    differ("weight") && `weight ${member.weight}`].filter(Boolean).join(" · ");
+  const load = (member) => [
+    h("a", { class: `load ${color(member.id)}`, href: heldBy(summary, member, "active"), "aria-label": `${children(member.active)} on ${member.name}` },
+      number(member.active), h("span", { class: "meter" }, h("span", { style: `width: ${(100 * member.active) / most}%` }))),
+    member.standby > 0 && h("small", {}, h("a", { href: heldBy(summary, member, "standby"), "aria-label": `${count(member.standby, "standby")} on ${member.name}` },
+      count(member.standby, "standby"))),
+  ];
   return table([
     ["Member", (member) => [memberLabel(summary, member.id),
       h("small", { title: Object.entries(member.labels).map((label) => label.join("=")).join("\n") }, notes(member))], "lead"],
     ["Status", (member) => [statePill(member.status), member.unproven && h("small", { class: "unproven" }, member.unproven)]],
-    ["Children", (member) => h("a", { class: `load ${color(member.id)}`, href: href("children", { member: address(member.id) }), "aria-label": `${children(member.active)} on ${member.name}` },
-      number(member.active), h("span", { class: "meter" }, h("span", { style: `width: ${(100 * member.active) / most}%` })))],
+    ["Children", load],
     ["Actions", (member) => ["UP", "UNPROVEN", "CORDONED"].includes(member.status)
       && h("div", { class: "buttons" }, preview(context, member), cordonOrUncordon(context, member), drain(context, member)), "actions"],
   ], summary.members, (member) => member.id);

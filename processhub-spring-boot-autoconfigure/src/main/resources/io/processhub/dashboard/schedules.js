@@ -6,26 +6,27 @@ import { date, duration, empty, fullTime, heading, memberLabel, outcomePill, pil
 
 /** The scheduled methods, with their last and next runs. */
 
-function lastRun({ running, lastRun: run, unavailable, paused }) {
-  if (paused) {
-    return statePill("PAUSED");
-  }
-  if (unavailable) {
+function lastRun({ schedule, running, lastRun: run, unavailable, paused }) {
+  if (unavailable && !paused) {
     return [pill("Unavailable", "warn"), h("small", {}, unavailable)];
   }
   return [
-    running && h("div", {}, pill("Running", "info"), " ", relativeTime(running.startedAt)),
+    running && h("div", {}, pill(paused ? "Started" : "Running", "info"), " ", relativeTime(running.startedAt)),
     run && h("div", {}, outcomePill(run.outcome), " ", relativeTime(run.startedAt),
       run.endedAt && h("span", { class: "quiet" }, ` · took ${duration(date(run.endedAt) - date(run.startedAt))}`)),
     run?.error && h("code", { class: "error", title: run.error }, run.error),
-    !running && !run && h("span", { class: "quiet" }, "Never"),
+    !running && !run && h("span", { class: "quiet" }, schedule ? "Never" : "Unknown"),
   ];
 }
+
+const nextRun = ({ nextRun: at, paused }) => (paused
+  ? [statePill("PAUSED"), at && h("small", {}, `${date(at) < Date.now() ? "Missed" : "Due"} ${fullTime(at)}`)]
+  : at && [relativeTime(at), h("small", {}, fullTime(at))]);
 
 const rows = (context, all) => table([
   ["Name", ({ name, schedule }) => [h("a", { class: "id", href: href("child", { id: SCHEDULE + name }) }, name), h("small", {}, schedule)], "lead"],
   ["Last run", lastRun, "wide"],
-  ["Next run", ({ nextRun }) => nextRun && [relativeTime(nextRun), h("small", {}, fullTime(nextRun))]],
+  ["Next run", nextRun],
   ["Member", ({ member }) => member && memberLabel(context.summary, member)],
   context.mayAct && ["Actions", ({ name, paused }) =>
     h("div", { class: "buttons" }, pauseOrResume(context, SCHEDULE + name, paused), trigger(context, name, paused)), "actions"],

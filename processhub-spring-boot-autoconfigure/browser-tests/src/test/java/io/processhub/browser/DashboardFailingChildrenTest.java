@@ -71,6 +71,14 @@ class DashboardFailingChildrenTest {
                     .count() == 6);
 
             assertSixNeedAttention(browser.page(), shop, "pair", "The cache cannot be loaded");
+
+            BrowserPage page = browser.page();
+            page.open(shop.url(Shop.PAGE));
+            page.activate("Parked0");
+            page.awaitText("#children", "No children match");
+            page.tabTo("role");
+            page.press("End");
+            page.awaitCount("#children tbody tr", 6);
         }
     }
 

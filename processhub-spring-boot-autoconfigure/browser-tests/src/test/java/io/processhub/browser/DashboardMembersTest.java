@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
+import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -43,10 +45,11 @@ class DashboardMembersTest {
     private BrowserPage page;
 
     @BeforeEach
-    void start() throws Exception {
+    void start(TestInfo test) throws Exception {
         this.browser = Chromium.start();
         FixedPlacement.useSeed(1);
         String[] cluster = new TestCluster().properties("processhub.cluster.join.mode=auto", Shop.WRITABLE,
+                "shop.reports=" + test.getTags().contains("schedules"),
                 "processhub.partition-tolerance.strategy=majority-quorum",
                 "processhub.partition-tolerance.majority-quorum.initial-cluster-size=3");
         IntStream.range(0, 3).forEach((_) -> this.members.add(Shop.start(cluster)));
@@ -89,6 +92,59 @@ class DashboardMembersTest {
     }
 
     @Test
+    void confirmationIsRepeatedIfItsOutcomeHasChanged() throws Exception {
+        startChildren(1);
+        open("overview");
+        int held = hub(2).children(Scope.LOCAL).size();
+        this.page.activate("Drain " + name(2));
+        this.page.awaitText("dialog[open]", "hands over " + held + " child");
+
+        List.of(0, 1).forEach((member) -> hub(member).cordon());
+        await().until(() -> hub(0).members().stream().filter(Member::isUp).count() == 1);
+        this.page.activate("confirm");
+
+        this.page.awaitText("dialog[open]", held + " children will stop");
+        assertThat(this.page.text("dialog[open] [role=alert]")).contains("The outcome has changed");
+        assertThat(this.page.focused()).isEqualTo("cancel");
+        assertThat(hub(2).localMember().isUp()).isTrue();
+        assertThat(this.page.requests()).noneMatch((url) -> url.toString().endsWith("/drain"));
+        DashboardRepairTest.inspect(this.page, "changed-outcome");
+
+        this.page.activate("confirm");
+        this.page.awaitText("#attention", held + " children are pending");
+        List.of(0, 1).forEach((member) -> hub(member).uncordon());
+        this.page.awaitText("[data-state=RUNNING]", "24");
+        this.page.awaitText("#moves", "drained");
+        assertThat(this.page.text("#moves")).as("the start's duration omits the time without a member")
+            .doesNotContain("running", "Member lost");
+    }
+
+    @Test
+    @Tag("schedules")
+    void lostMembersAreReportedInTheOperatorsTerms() throws Exception {
+        startChildren(2);
+        open("overview");
+        kill(2);
+        this.page.awaitText("#moves", "taken over · promoted from standby");
+        assertThat(this.page.text("#moves")).contains("Member lost");
+        DashboardRepairTest.inspect(this.page, "lost-member");
+
+        String filter = "children?search=none&member=" + hub(1).localMember().id().address();
+        open(filter);
+        this.page.awaitText("#children", "No children match");
+        kill(1);
+        this.page.awaitText("#children", "This member is not in the hub");
+        this.page.awaitText("#banner", "This member has no quorum");
+
+        open("schedules");
+        this.page.awaitText("#schedules", "This member has no quorum");
+        this.page.activate("Trigger yearly-report");
+        this.page.activate("confirm");
+        this.page.awaitText("#toast", "has no quorum");
+        assertThat(this.page.text("body")).doesNotContain("Exception", "resetClusterSize");
+    }
+
+    @Test
     void manualMoveEndsAsItsDialogSays() {
         startChildren(1);
         MemberId owner = holder("feed-0");
@@ -109,7 +165,11 @@ class DashboardMembersTest {
         int standbys = (int) held.stream().filter((row) -> row.claimOf(third).role() == Role.PASSIVE).count();
         open("overview");
         this.page.activate((held.size() - standbys) + " children on " + name(2));
-        this.page.awaitCount("#children tbody tr", held.size());
+        this.page.awaitCount("#children tbody tr", held.size() - standbys);
+        assertThat(this.page.text("#children tbody")).doesNotContain("Standby on " + name(2));
+        this.page.activate("Overview");
+        this.page.activate(standbys + " standbys on " + name(2));
+        this.page.awaitCount("#children tbody tr", standbys);
         assertThat(this.page.text("#children tbody").split("Standby on " + name(2), -1)).hasSize(standbys + 1);
 
         BrowserPage overview = this.browser.page();
@@ -135,8 +195,17 @@ class DashboardMembersTest {
             .allMatch((member) -> member.hub()
                 .children()
                 .stream()
+                .filter((row) -> row.spec().type().equals("price-feed"))
                 .filter((row) -> row.claims().size() == replicas && row.active().isPresent())
                 .count() == CHILDREN));
+    }
+
+    private void kill(int member) {
+        this.members.get(member)
+            .context()
+            .getBean("processHubHazelcastInstance", HazelcastInstance.class)
+            .getLifecycleService()
+            .terminate();
     }
 
     private ProcessHubTemplate hub(int member) {

@@ -101,10 +101,15 @@ class DashboardSecurityTest {
             this.page.clearCookies();
             this.page.open(shop.url(path));
             signIn("olga");
-            assertThat(postWithoutToken()).as("CSRF protection is on").isEqualTo(403);
+            assertThat(postStop(false)).as("CSRF protection is on").isEqualTo(403);
             this.page.activate("Pause cart");
             this.page.awaitText(".title .pill", "Paused");
             this.page.awaitText("#stored-state", "items");
+            this.page.evaluate("location.hash = '#/children?type=cart'");
+            this.page.activate("Resume all with the type cart");
+            this.page.awaitText("dialog[open]", "This resumes 1 child");
+            this.page.activate("confirm");
+            this.page.awaitText("#toast", "Resumed 1 child");
 
             this.page.clearCookies();
             this.page.awaitText("#banner", "Your login has expired");
@@ -115,6 +120,11 @@ class DashboardSecurityTest {
             assertThat(this.page.text("#bar")).contains("Read-only");
             assertThat(this.page.count(".title button")).isZero();
             assertThat(this.page.text("main")).contains("The state is hidden").doesNotContain("Ada", "items");
+            assertThat(postStop(true)).as("a viewer's own token").isEqualTo(403);
+            assertThat(shop.hub().find("cart")).isPresent();
+            this.page.activate("Overview");
+            this.page.awaitCount("#members tbody tr", 1);
+            assertThat(this.page.text("#members")).contains("Preview").doesNotContain("Rebalance", "Cordon", "Drain");
         }
     }
 
@@ -135,10 +145,12 @@ class DashboardSecurityTest {
         this.page.awaitCount("#why", 1);
     }
 
-    private int postWithoutToken() {
-        return this.page
-            .evaluate("fetch('default/stop', { method: 'POST', headers: { 'Content-Type': 'application/json' },"
-                    + " body: '{\"id\": \"cart\"}' }).then(response => response.status)")
+    /** Send an action that the page does not offer, with or without the CSRF token. */
+    private int postStop(boolean token) {
+        return this.page.evaluate(token
+                ? "import('./@dashboard/api.js').then(api => api.act('default', 'stop', { id: 'cart' })).then(() => 200, error => error.status)"
+                : "fetch('default/stop', { method: 'POST', headers: { 'Content-Type': 'application/json' },"
+                        + " body: '{\"id\": \"cart\"}' }).then(response => response.status)")
             .asInt();
     }
 

@@ -11,6 +11,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -29,6 +30,8 @@ final class PrefixProxy implements AutoCloseable {
 
     private volatile CompletableFuture<?> thawed = CompletableFuture.completedFuture(null);
 
+    private volatile boolean timesOut;
+
     PrefixProxy(String target) throws IOException {
         this.server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, PREFIX,
                 (exchange) -> forward(target, exchange));
@@ -39,14 +42,20 @@ final class PrefixProxy implements AutoCloseable {
     private void forward(String target, HttpExchange exchange) throws IOException {
         try (exchange) {
             this.thawed.join();
-            HttpResponse<byte[]> response = this.client
-                .sendAsync(HttpRequest
-                    .newBuilder(URI.create(target + exchange.getRequestURI().toString().substring(PREFIX.length())))
-                    .header("Content-Type", "application/json")
-                    .method(exchange.getRequestMethod(),
-                            BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()))
-                    .build(), BodyHandlers.ofByteArray())
-                .join();
+            CompletableFuture<HttpResponse<byte[]>> pending = this.client.sendAsync(HttpRequest
+                .newBuilder(URI.create(target + exchange.getRequestURI().toString().substring(PREFIX.length())))
+                .header("Content-Type", "application/json")
+                .method(exchange.getRequestMethod(),
+                        BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()))
+                .build(), BodyHandlers.ofByteArray());
+            if (this.timesOut && exchange.getRequestURI().getPath().endsWith("/erase")) {
+                pending.completeOnTimeout(null, 1, TimeUnit.SECONDS);
+            }
+            HttpResponse<byte[]> response = pending.join();
+            if (response == null) {
+                exchange.sendResponseHeaders(504, -1);
+                return;
+            }
             response.headers()
                 .firstValue("Content-Type")
                 .ifPresent((type) -> exchange.getResponseHeaders().set("Content-Type", type));
@@ -58,6 +67,14 @@ final class PrefixProxy implements AutoCloseable {
 
     String url(String path) {
         return "http://127.0.0.1:" + this.server.getAddress().getPort() + PREFIX + path;
+    }
+
+    /**
+     * Respond to further erasures with 504 after a second, as a proxy does after a
+     * minute.
+     */
+    void timeOutErasures() {
+        this.timesOut = true;
     }
 
     void freeze() {

@@ -85,10 +85,11 @@ public record ChildPage(List<Row> children, @Nullable String next) {
 
     private static List<ChildRecord> find(OperatedHub hub, Query query, ChildStates states) {
         String state = query.stateFilter();
+        Role role = query.roleFilter();
         String after = query.afterOrFirst();
         String search = (query.search() != null) ? query.search().toLowerCase(Locale.ROOT) : null;
         Predicate<ChildRecord> matches = (row) -> row.key().value().compareTo(after) > 0
-                && (!row.isRemoved() || isStuck(row)) && isHeldBy(query.member(), row) && isIn(state, row, states)
+                && (!row.isRemoved() || isStuck(row)) && matches(row, query.member(), state, role, states)
                 && (query.type() == null || query.type().equals(row.spec().type()))
                 && (search == null || row.key().value().toLowerCase(Locale.ROOT).contains(search));
         StatusOverlayRegistry registry = hub.hub().registry();
@@ -119,15 +120,21 @@ public record ChildPage(List<Row> children, @Nullable String next) {
             .stream();
     }
 
-    private static boolean isHeldBy(@Nullable String member, ChildRecord row) {
-        return member == null || row.claims().stream().anyMatch((claim) -> Query.isNamed(member, claim.member()));
-    }
-
-    /** Return whether a child, or any of its replicas, is in a state. */
-    static boolean isIn(@Nullable String state, ChildRecord row, ChildStates states) {
-        return state == null || (state.equals(Query.FAILING) ? FailingReplicas.failingReplica(row).isPresent()
-                : state.equals(states.of(row))
-                        || ChildStates.replicas(row).stream().anyMatch((claim) -> state.equals(states.of(row, claim))));
+    /**
+     * Return whether a child passes the filters. Without a role, any replica can match,
+     * so that the filters also find parked and stuck standbys.
+     */
+    static boolean matches(ChildRecord row, @Nullable String member, @Nullable String state, @Nullable Role role,
+            ChildStates states) {
+        List<Claim> replicas = ChildStates.replicas(row)
+            .stream()
+            .filter((claim) -> role == null || claim.role() == role)
+            .toList();
+        boolean held = (member != null) ? replicas.stream().anyMatch((claim) -> Query.isNamed(member, claim.member()))
+                : role != Role.PASSIVE || !replicas.isEmpty();
+        return held && (state == null || (state.equals(Query.FAILING) ? FailingReplicas.failingReplica(row).isPresent()
+                : role != Role.PASSIVE && state.equals(states.of(row)) || role != Role.ACTIVE
+                        && replicas.stream().anyMatch((claim) -> state.equals(states.of(row, claim)))));
     }
 
 }

@@ -1,5 +1,6 @@
 package io.processhub.internal.actuate;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 
@@ -9,7 +10,9 @@ import io.processhub.ErasureResult;
 import io.processhub.ErasureSelector;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.SanitizableData;
@@ -59,8 +62,17 @@ public record EntityActions(OperatedHub hub, @Nullable String type, @Nullable St
         rejectChildId("id", this.id);
         rejectChildId("prefix", prefix);
         ErasureSelector selector = new ErasureSelector(this.type, this.id, prefix, group);
-        return Query.flag("dryRun", dryRun) ? describe(HubActions.await(this.hub.hub().previewErasure(selector)), true)
-                : describe(HubActions.await(this.hub.operations().erase(selector)), false);
+        if (Query.flag("dryRun", dryRun)) {
+            return describe(HubActions.await(this.hub.hub().previewErasure(selector)), true);
+        }
+        OperatorErasure erasure = new OperatorErasure(selector, Time.now(), this.hub.operations().erase(selector));
+        this.hub.erasures().addFirst(erasure);
+        try {
+            return describe(HubActions.await(erasure.outcome()), false);
+        }
+        finally {
+            Scheduler.SHARED.after(Duration.ofMinutes(10), () -> this.hub.erasures().removeLastOccurrence(erasure));
+        }
     }
 
     static Map<String, Object> describe(ErasureResult result, boolean dryRun) {

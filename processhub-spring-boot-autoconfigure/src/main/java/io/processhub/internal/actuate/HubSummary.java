@@ -38,13 +38,14 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * @param messages the backlog, or {@code null} if the hub has no database for messages
  * @param arbitrated whether a database decides which members continue
  * @param failing the number of children that keep failing or have a parked standby
+ * @param erasures the latest erasures that operators have started on this member
  */
 public record HubSummary(String id, boolean alive, String localMember, Quorum quorum, Map<String, String> strategies,
         String expectedFailover, boolean movesPaused, int children, Map<String, Integer> states,
         Map<String, List<ChildCensus.Example>> examples, List<MemberRow> members, Collection<String> types,
         List<ChildCensus.Dot> dots, List<MoveBatch> moves, List<Warning> warnings, List<String> entityTypes,
-        @Nullable MessageBacklog messages, List<MessageLimits.Status> messageLimits, boolean arbitrated,
-        int failing) implements OperationResponseBody {
+        @Nullable MessageBacklog messages, List<MessageLimits.Status> messageLimits, boolean arbitrated, int failing,
+        List<OperatorErasure.Row> erasures) implements OperationResponseBody {
 
     private static final int MAX_BLOCKED = 3;
 
@@ -93,7 +94,8 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
                 MoveBatch.of(moves.list((_) -> true, RecentMoves.MAX_MOVES)), warnings, operated.entityTypes(),
                 (hub.messages().database() != null)
                         ? MessageBacklog.of(hub.vitals().messages(), hub.messages().stalls()) : null,
-                hub.messages().limits().status(), hub.vitals().arbitrated(), census.failing());
+                hub.messages().limits().status(), hub.vitals().arbitrated(), census.failing(),
+                operated.erasures().stream().limit(10).map((erasure) -> erasure.row(values)).toList());
     }
 
     private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls, SanitizedValues values) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param partial whether earlier moves of the batch may have been evicted from the
  * journal, so that {@code count} is a lower bound
  * @param ids the IDs of the first few children
- * @param tookMillis the longest known time until a child ran again
+ * @param tookMillis the longest known {@link MovePage.Move#tookMillis}
  */
 public record MoveBatch(String from, String to, MoveReason reason, boolean promoted, Role role, Instant at, int count,
         boolean partial, List<String> ids, @Nullable Long tookMillis) {

@@ -1,18 +1,24 @@
 package io.processhub.internal.actuate;
 
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.hub.HubConfigSummary;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.TlsStatus;
+import io.processhub.internal.schedule.ScheduleState;
 import io.processhub.internal.schedule.ScheduleStatus;
 import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.StateEnvelope;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +29,14 @@ import org.jspecify.annotations.Nullable;
  * @param operations the hub's application API
  * @param tls the state of TLS between members, or {@code null} if it is unknown
  * @param clusterProblems see {@link HubParts}
+ * @param erasures the operators' running and recent erasures, newest first
  */
 public record OperatedHub(HubConfigSummary config, LocalHub hub, ProcessHubOperations operations,
-        @Nullable TlsStatus tls, Supplier<Map<String, Object>> clusterProblems) {
+        @Nullable TlsStatus tls, Supplier<Map<String, Object>> clusterProblems, Deque<OperatorErasure> erasures) {
 
     public static OperatedHub of(HubParts parts, @Nullable TlsStatus tls) {
-        return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), tls, parts.clusterProblems());
+        return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), tls, parts.clusterProblems(),
+                new ConcurrentLinkedDeque<>());
     }
 
     /**
@@ -49,10 +57,18 @@ public record OperatedHub(HubConfigSummary config, LocalHub hub, ProcessHubOpera
     }
 
     public List<ScheduleStatus> schedules(SanitizedValues values) {
-        return ScheduleStatus.of(operations())
+        return ScheduleStatus.of(operations(), this::storedSchedule)
             .stream()
             .map((one) -> one.withErrors((error) -> values.error(error, null)))
             .toList();
+    }
+
+    private CompletableFuture<@Nullable ScheduleState> storedSchedule(ChildRecord row) {
+        return this.hub.storedState(row).<@Nullable ScheduleState>thenApply((stored) -> {
+            byte[] state = StateEnvelope.decode(stored).state();
+            return (state != null) ? this.hub.states().decode(row.key(), row.spec().type(), state, ScheduleState.class)
+                    : null;
+        });
     }
 
 }

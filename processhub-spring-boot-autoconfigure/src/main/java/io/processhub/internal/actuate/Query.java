@@ -11,6 +11,7 @@ import io.processhub.ChildKey;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.Role;
 import io.processhub.internal.runtime.Suggestion;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +32,12 @@ import org.jspecify.annotations.Nullable;
  * @param search a part of the child IDs to filter by, in any case
  * @param prefix the beginning of the entity IDs to list
  * @param group the group of messages to filter by
+ * @param role the role of the replicas that the other filters apply to
  */
 public record Query(@Nullable String tag, @Nullable String member, @Nullable String state, @Nullable String limit,
         @Nullable String after, @Nullable String id, @Nullable String join, @Nullable String leave,
         @Nullable String weight, @Nullable String type, @Nullable String search, @Nullable String prefix,
-        @Nullable String group) {
+        @Nullable String group, @Nullable String role) {
 
     /** The state filter that matches children that no member has claimed. */
     static final String PENDING = "PENDING";
@@ -95,6 +97,15 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
         return wanted;
     }
 
+    @Nullable Role roleFilter() {
+        return switch (this.role) {
+            case null -> null;
+            case "active" -> Role.ACTIVE;
+            case "standby" -> Role.PASSIVE;
+            default -> throw invalid("role", this.role, "active or standby", "");
+        };
+    }
+
     static List<String> states() {
         return Stream
             .concat(Arrays.stream(Claim.State.values()).map(Enum::name), Stream.of(PENDING, PAUSED, UNREACHABLE))
@@ -144,7 +155,7 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
 
     static IllegalArgumentException unknownMember(String name, String given, List<Member> members) {
         return invalid(name, given, "the address or boot ID of one of " + members.stream().map(Member::id).toList(),
-                "; in a URL, write # as %23");
+                "");
     }
 
     /** Return the value of a parameter, or reject the request if it was not given. */

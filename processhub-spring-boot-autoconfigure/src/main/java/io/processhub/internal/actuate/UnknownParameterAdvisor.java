@@ -27,7 +27,7 @@ public record UnknownParameterAdvisor(Supplier<Dashboard> dashboard) implements 
             Map.entry("ring", Set.of()), Map.entry("summary", Set.of()), Map.entry("state", Set.of("id")),
             Map.entry("progress", Set.of("id", "limit")), Map.entry("schedules", Set.of()),
             Map.entry("trigger", Set.of("id")), Map.entry("child", Set.of("id")),
-            Map.entry("children", Set.of("tag", "type", "search", "member", "state", "limit", "after")),
+            Map.entry("children", Set.of("tag", "type", "search", "member", "state", "role", "limit", "after")),
             Map.entry("ended", Set.of("id")), Map.entry("pause", Set.of("id", "tag", "type", "dryRun")),
             Map.entry("resume", Set.of("id", "tag", "type", "dryRun")),
             Map.entry("moves", Set.of("id", "member", "limit")),

@@ -9,7 +9,6 @@ import java.util.function.Predicate;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
-import io.processhub.ChildStateException;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.mailbox.HubCommand;
@@ -106,7 +105,7 @@ public record EntityMaintenance(StateSettings settings, ChildTypes types) {
             valid = new StateReader(this.settings, this.types).validate(state.key(),
                     replacement.json().getBytes(StandardCharsets.UTF_8));
         }
-        catch (ChildStateException ex) {
+        catch (IllegalArgumentException ex) {
             return new Result(Outcome.INVALID, String.valueOf(ex.getMessage()));
         }
         if (!state.read((journal) -> revisionOf(journal.state())).equals(replacement.revision())) {

@@ -285,7 +285,8 @@ public final class Erasure {
 
     static ProcessHubException incomplete(ErasureSelector selector, Throwable cause) {
         String text = "The erasure of " + selector + " is incomplete, and has to be repeated: ";
-        return new ProcessHubException(text + FailureText.withRoot(cause), cause);
+        boolean own = cause.getClass() == ProcessHubException.class && cause.getCause() == null;
+        return new ProcessHubException(text + (own ? cause.getMessage() : FailureText.withRoot(cause)), cause);
     }
 
 }

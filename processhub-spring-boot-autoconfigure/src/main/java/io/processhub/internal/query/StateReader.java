@@ -1,6 +1,7 @@
 package io.processhub.internal.query;
 
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,9 +22,12 @@ import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.EntityCatalog.Listed;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateQueries;
+import io.processhub.internal.type.ArgsError;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.ResolvableType;
 
 /**
@@ -143,14 +147,22 @@ public final class StateReader {
     /**
      * Check a state that an operator has written, and return it as its child would store
      * it.
-     * @throws ChildStateException if the child could not read all of it
+     * @throws IllegalArgumentException if the child could not read all of it, with a
+     * message for the operator
      */
     public byte[] validate(ChildKey key, byte[] state) {
         Type declared = stateType(EntityKeys.type(key));
         if (declared == null) {
-            throw new ChildStateException(key, "the entity type has no state", null);
+            throw new IllegalArgumentException("The entity type has no state");
         }
-        return this.codec.write(key, this.codec.readWhole(key, state, declared), declared);
+        try {
+            return this.codec.write(key, this.codec.readWhole(key, state, declared), declared);
+        }
+        catch (ChildStateException ex) {
+            throw new IllegalArgumentException((ex.getCause() instanceof JacksonException invalid)
+                    ? ArgsError.of(new String(state, StandardCharsets.UTF_8), declared, invalid)
+                    : NestedExceptionUtils.getMostSpecificCause(ex).getMessage(), ex);
+        }
     }
 
 }

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -11,7 +13,6 @@ import io.processhub.ChildRecord;
 import io.processhub.Member;
 import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubOperations;
-import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.schedule.ScheduleState.Run;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param member the member that runs it
  * @param schedule its timetable on that member
- * @param unavailable why its child did not respond; the times are then unknown
+ * @param unavailable why its child did not respond. The times are then unknown, except
+ * for the stored ones of a paused schedule.
  */
 public record ScheduleStatus(String name, @Nullable String member, @Nullable String schedule, @Nullable Instant nextRun,
         @Nullable Run running, @Nullable Run lastRun, @Nullable String unavailable, boolean paused) {
@@ -30,7 +32,17 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
 
     /** Ask all schedules of a hub, including those that only other members declare. */
     public static List<ScheduleStatus> of(ProcessHubOperations hub) {
-        return records(hub).map((record) -> ask(hub, record)).toList().stream().map(CompletableFuture::join).toList();
+        return of(hub, (_) -> CompletableFuture.<@Nullable ScheduleState>completedFuture(null));
+    }
+
+    /** Ask all schedules, and read the stored states of the paused ones. */
+    public static List<ScheduleStatus> of(ProcessHubOperations hub,
+            Function<ChildRecord, CompletableFuture<@Nullable ScheduleState>> stored) {
+        return records(hub).map((record) -> ask(hub, record, stored))
+            .toList()
+            .stream()
+            .map(CompletableFuture::join)
+            .toList();
     }
 
     /** Return a copy in which each error text has been replaced. */
@@ -39,7 +51,7 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
         return new ScheduleStatus(this.name, this.member, this.schedule, this.nextRun, this.running,
                 (last == null) ? null : new Run(last.scheduledTime(), last.startedAt(), last.member(), last.endedAt(),
                         last.outcome(), shown.apply(last.error())),
-                shown.apply(this.unavailable), this.paused);
+                this.unavailable, this.paused);
     }
 
     public static List<String> names(ProcessHubOperations hub) {
@@ -59,15 +71,17 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
         return hub.ask(ScheduleKeys.PREFIX + name, ScheduleChild.TRIGGER, ScheduleState.class);
     }
 
-    private static CompletableFuture<ScheduleStatus> ask(ProcessHubOperations hub, ChildRecord record) {
-        String name = nameOf(record);
-        String member = record.active().map((claim) -> claim.member().value()).orElse(null);
+    private static CompletableFuture<ScheduleStatus> ask(ProcessHubOperations hub, ChildRecord record,
+            Function<ChildRecord, CompletableFuture<@Nullable ScheduleState>> stored) {
         if (ScheduleKeys.isDormant(record.spec(), hub.members())) {
             return CompletableFuture
-                .completedFuture(unavailable(record, null, "No connected member declares the schedule"));
+                .completedFuture(of(record, null, null, "No connected member declares the schedule"));
         }
+        String member = record.active().map((claim) -> claim.member().value()).orElse(null);
         if (record.isPaused()) {
-            return CompletableFuture.completedFuture(unavailable(record, member, "The schedule is paused"));
+            return stored.apply(record)
+                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .handle((state, _) -> of(record, member, state, "The schedule is paused"));
         }
         CompletableFuture<ScheduleState> reply;
         try {
@@ -76,15 +90,16 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
         catch (ProcessHubException ex) {
             reply = CompletableFuture.failedFuture(ex);
         }
-        return reply
-            .handle((state, failure) -> (failure == null && state != null)
-                    ? new ScheduleStatus(name, member, state.schedule(), state.nextRun(), state.running(),
-                            state.lastRun(), null, false)
-                    : unavailable(record, member, describe(hub, member, failure)));
+        return reply.handle(
+                (state, failure) -> of(record, member, state, (state != null) ? null : describe(hub, member, failure)));
     }
 
-    private static ScheduleStatus unavailable(ChildRecord record, @Nullable String member, String reason) {
-        return new ScheduleStatus(nameOf(record), member, null, null, null, null, reason, record.isPaused());
+    private static ScheduleStatus of(ChildRecord record, @Nullable String member, @Nullable ScheduleState state,
+            @Nullable String unavailable) {
+        return (state != null)
+                ? new ScheduleStatus(nameOf(record), member, state.schedule(), state.nextRun(), state.running(),
+                        state.lastRun(), unavailable, record.isPaused())
+                : new ScheduleStatus(nameOf(record), member, null, null, null, null, unavailable, record.isPaused());
     }
 
     private static String describe(ProcessHubOperations hub, @Nullable String member, @Nullable Throwable failure) {
@@ -93,7 +108,8 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
             .anyMatch((other) -> other.status() == Member.Status.DRAINING && other.id().value().equals(member))) {
             return "The schedule's member is shutting down, and may still be finishing a run";
         }
-        return (failure != null) ? FailureText.withRoot(failure) : "The schedule is starting";
+        return !hub.quorum().held() ? "This member has no quorum"
+                : (failure != null) ? "The schedule has not responded" : "The schedule is starting";
     }
 
 }

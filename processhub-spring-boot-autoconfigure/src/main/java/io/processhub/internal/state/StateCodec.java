@@ -158,7 +158,7 @@ public final class StateCodec {
      */
     public Object readWhole(ChildKey key, byte[] bytes, Type type) {
         return read(key, bytes, type, true,
-                (_, reading) -> Assert.state(reading.unknown().isEmpty(), () -> describe(reading) + ". " + REMEDY));
+                (_, reading) -> Assert.state(reading.unknown().isEmpty(), () -> describe(reading)));
     }
 
     /**

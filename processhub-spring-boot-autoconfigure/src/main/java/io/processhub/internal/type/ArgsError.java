@@ -43,7 +43,7 @@ public final class ArgsError {
     }
 
     /** Describe why a string is not valid JSON or does not match a type. */
-    static String of(String json, Type type, JacksonException ex) {
+    public static String of(String json, Type type, JacksonException ex) {
         try {
             return of(ValueJson.PLAIN.tree(json), ResolvableType.forType(type).resolve(Object.class), ex);
         }

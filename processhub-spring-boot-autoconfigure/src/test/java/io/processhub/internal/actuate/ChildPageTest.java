@@ -9,6 +9,7 @@ import io.processhub.Claim;
 import io.processhub.Json;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,12 +29,19 @@ class ChildPageTest {
     @ParameterizedTest
     @EnumSource(names = { "FAILED", "STUCK" })
     void standbyIsFoundByItsOwnState(Claim.State state) {
-        assertThat(filtersOf(withStandby(state), Set.of(FIRST, SECOND))).containsExactly("RUNNING", state.name());
+        assertThat(filtersOf(withStandby(state), Set.of(FIRST, SECOND), null)).containsExactly("RUNNING", state.name());
+        assertThat(filtersOf(withStandby(state), Set.of(FIRST, SECOND), Role.PASSIVE)).containsExactly(state.name());
+    }
+
+    @Test
+    void activeRoleSelectsByTheStateInWhichAChildIsCounted() {
+        assertThat(filtersOf(withStandby(Claim.State.FAILED), Set.of(FIRST, SECOND), Role.ACTIVE))
+            .containsExactly("RUNNING");
     }
 
     @Test
     void replicaOfALostMemberIsOnlyUnreachable() {
-        assertThat(filtersOf(withStandby(Claim.State.STUCK), Set.of())).containsExactly("UNREACHABLE");
+        assertThat(filtersOf(withStandby(Claim.State.STUCK), Set.of(), null)).containsExactly("UNREACHABLE");
     }
 
     private static ChildRecord withStandby(Claim.State state) {
@@ -43,8 +51,11 @@ class ChildPageTest {
                 1, 0, 0);
     }
 
-    private static List<String> filtersOf(ChildRecord row, Set<MemberId> visible) {
-        return Query.states().stream().filter((state) -> ChildPage.isIn(state, row, new ChildStates(visible))).toList();
+    private static List<String> filtersOf(ChildRecord row, Set<MemberId> visible, @Nullable Role role) {
+        return Query.states()
+            .stream()
+            .filter((state) -> ChildPage.matches(row, null, state, role, new ChildStates(visible)))
+            .toList();
     }
 
 }

@@ -155,6 +155,7 @@ class HubEndpointClusterTest {
                     400 | /default/children?limit=0       | limit: 0 (expected: 1 to 1000)
                     400 | /default/children?limit=many    | limit: many (expected: 1 to 1000)
                     400 | /default/children?state=runing  | state: runing (expected: one of [STARTING, RUNNING, RESTARTING, FAILED, STUCK, PENDING, PAUSED, UNREACHABLE, FAILING]); did you mean 'RUNNING'?
+                    400 | /default/children?role=passive  | role: passive (expected: active or standby)
                     400 | /default/children?member=nobody | member: nobody (expected: the address or boot ID of one of [
                     400 | /default/child                  | id: not set (expected: the ID of a child)
                     404 | /default/child?id=nobody        | there is no child 'nobody'
@@ -164,7 +165,7 @@ class HubEndpointClusterTest {
                     400 | /default/plan?join=a:1&weight=x   | weight: x (expected: a number greater than 0, at most 1000)
                     400 | /default/plan?join=a:1&weight=0   | weight: 0.0 (expected: more than 0, at most 1000)
                     400 | /default/plan?join=abc          | join: abc (expected: the address of a member, host:port)
-                    400 | /default/children?limt=5        | limt: unknown parameter (expected: after, limit, member, search, state, tag, type); did you mean 'limit'?
+                    400 | /default/children?limt=5        | limt: unknown parameter (expected: after, limit, member, role, search, state, tag, type); did you mean 'limit'?
                     400 | /default/children?id=c00001     | id: unknown parameter
                     400 | /default/members?limit=1        | limit: unknown parameter; this request takes no parameters
                     400 | ?hub=default                    | hub: unknown parameter

@@ -235,7 +235,7 @@ class SlowWorkClusterTest {
         sendNamed("secret");
         watch(this.caller, "secret").expect(Status.RUNNING, "secret");
         Query query = new Query(null, null, null, null, null, "@entity/task/secret", null, null, null, null, null, null,
-                null);
+                null, null);
         SanitizedValues masking = new SanitizedValues(List.of((data) -> data.withValue("masked")), true);
         assertThat(Stream.of(values(true), values(false), masking)
             .map((values) -> ProgressView.of(operated(), query, values).running().getFirst().json())
