@@ -3,6 +3,7 @@ package io.processhub.internal.actuate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param partial whether earlier moves of the batch may have been evicted from the
  * journal, so that {@code count} is a lower bound
  * @param ids the IDs of the first few children
- * @param tookMillis the longest known {@link MovePage.Move#tookMillis}
+ * @param tookMillis the longest {@link MovePage.Move#tookMillis}, once all are known
  */
 public record MoveBatch(String from, String to, MoveReason reason, boolean promoted, Role role, Instant at, int count,
         boolean partial, List<String> ids, @Nullable Long tookMillis) {
@@ -58,9 +59,10 @@ public record MoveBatch(String from, String to, MoveReason reason, boolean promo
     private static MoveBatch of(List<MovePage.Move> batch, boolean partial) {
         MovePage.Move latest = batch.getFirst();
         List<String> ids = batch.stream().map(MovePage.Move::id).distinct().sorted().toList();
+        List<Long> took = batch.stream().map(MovePage.Move::tookMillis).filter(Objects::nonNull).toList();
         return new MoveBatch(latest.from(), latest.to(), latest.reason(), latest.promoted(), latest.role(), latest.at(),
                 ids.size(), partial, ids.stream().limit(MAX_IDS).toList(),
-                batch.stream().map(MovePage.Move::tookMillis).filter(Objects::nonNull).max(Long::compare).orElse(null));
+                (took.size() == batch.size()) ? Collections.max(took) : null);
     }
 
 }

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ProcessHubEvent.MoveReason;
 import io.processhub.Role;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,17 @@ class MoveBatchTest {
             assertThat(batch.count()).isEqualTo(2);
             assertThat(batch.ids()).containsExactly("a", "b");
         });
+    }
+
+    @Test
+    void durationIsUnknownWhileAChildHasNotStarted() {
+        assertThat(MoveBatch.of(List.of(takeover("a", 5L), takeover("b", null))).getFirst().tookMillis()).isNull();
+        assertThat(MoveBatch.of(List.of(takeover("a", 5L), takeover("b", 9L))).getFirst().tookMillis()).isEqualTo(9);
+    }
+
+    private static MovePage.Move takeover(String id, @Nullable Long tookMillis) {
+        return new MovePage.Move(id, "first", "second", Instant.EPOCH, MoveReason.TAKEOVER, false, Role.ACTIVE, 1,
+                tookMillis);
     }
 
 }
