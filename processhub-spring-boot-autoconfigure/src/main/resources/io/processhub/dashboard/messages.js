@@ -123,10 +123,10 @@ async function loadDue(hub, filters, cause) {
   const found = [];
   let next = filters.after;
   for (let pages = 0; pages === 0 || (cause && next && found.length < PAGE_SIZE && pages < SEARCH_PAGES); pages++) {
-    const page = await read(hub, "messages", { ...filters, state: "pending", after: next, limit: cause ? SEARCH_SIZE : PAGE_SIZE });
-    const due = page.messages.filter(({ dueAt }) => date(dueAt) <= Date.now());
+    const { messages: rows = [], next: more } = await read(hub, "messages", { ...filters, state: "pending", after: next, limit: cause ? SEARCH_SIZE : PAGE_SIZE });
+    const due = rows.filter(({ dueAt }) => date(dueAt) <= Date.now());
     found.push(...due.filter((message) => !cause || message.cause === cause));
-    next = due.length === page.messages.length ? page.next : undefined;
+    next = due.length === rows.length ? more : undefined;
   }
   return { messages: found, next };
 }

@@ -217,8 +217,9 @@ class DashboardStoredDataTest {
         Deposits(Wallet wallet) {
             wallet.deposit(1, "first");
             // A call that meets the deletion may fail, and must not end the series.
-            var _ = this.caller.scheduleWithFixedDelay(() -> catchThrowable(() -> wallet.deposit(1, "again")), 0, 20,
-                    TimeUnit.MILLISECONDS);
+            var _ = this.caller.scheduleWithFixedDelay(() -> {
+                var _ = catchThrowable(() -> wallet.deposit(1, "again"));
+            }, 0, 20, TimeUnit.MILLISECONDS);
         }
 
         @Override
