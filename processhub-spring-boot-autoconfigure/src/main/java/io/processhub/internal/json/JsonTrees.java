@@ -7,14 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Compares forms of one state that releases with different fields have written. */
 final class JsonTrees {
@@ -40,16 +41,35 @@ final class JsonTrees {
     /** Return the agreeing element of another array, or a missing node, for each one. */
     static List<JsonNode> counterparts(JsonNode array, JsonNode other) {
         // The index avoids a search if a set has been reordered.
-        List<String> shared = new ArrayList<>(array.path(0).propertyNames());
-        Stream.concat(array.valueStream(), other.valueStream())
-            .forEach((one) -> shared.removeIf((name) -> !one.has(name) || one.path(name).isContainer()));
-        Function<JsonNode, List<JsonNode>> key = (one) -> one.isContainer()
-                ? shared.stream().map((name) -> one.path(name)).toList() : List.of(one);
-        Map<List<JsonNode>, List<JsonNode>> index = other.valueStream()
-            .collect(Collectors.groupingBy(key, Collectors.toCollection(LinkedList::new)));
+        JsonNode shared = sharedFields(List.of(array, other));
+        Map<Long, List<JsonNode>> index = other.valueStream()
+            .collect(Collectors.groupingBy((one) -> hashOf(one, shared), Collectors.toCollection(LinkedList::new)));
         return array.valueStream()
-            .map((one) -> removeAgreeing(index.getOrDefault(key.apply(one), List.of()), one))
+            .map((one) -> removeAgreeing(index.getOrDefault(hashOf(one, shared), List.of()), one))
             .toList();
+    }
+
+    /** Return a tree of the fields that all objects at their place in the values have. */
+    private static JsonNode sharedFields(List<JsonNode> values) {
+        List<JsonNode> objects = new ArrayList<>();
+        addObjects(values, objects);
+        ObjectNode shared = JsonNodeFactory.instance.objectNode();
+        for (String name : objects.isEmpty() ? List.<String>of() : objects.getFirst().propertyNames()) {
+            if (objects.stream().allMatch((one) -> one.has(name))) {
+                shared.set(name, sharedFields(objects.stream().map((one) -> one.get(name)).toList()));
+            }
+        }
+        return shared;
+    }
+
+    /** Return a hash that is equal for values that agree. */
+    private static long hashOf(JsonNode value, JsonNode shared) {
+        LongStream parts = value.isArray() ? value.valueStream().mapToLong((one) -> hashOf(one, shared)).sorted()
+                : value.isObject()
+                        ? shared.propertyStream()
+                            .mapToLong((field) -> hashOf(value.path(field.getKey()), field.getValue()))
+                        : LongStream.of(value.hashCode());
+        return parts.reduce(0, (hash, part) -> hash * 1_000_003 + part);
     }
 
     private static JsonNode removeAgreeing(List<JsonNode> candidates, JsonNode element) {
