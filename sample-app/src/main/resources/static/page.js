@@ -19,24 +19,36 @@ let next;
 let timer;
 let stream;
 let watched = "";
+const warnings = { monitors: "", incidents: "" };
+
+function warn(subject, text) {
+  warnings[subject] = text;
+  status.textContent = warnings.monitors || warnings.incidents;
+}
 
 function showMessage(text, kind = "info") {
   added.textContent = text;
   added.dataset.kind = kind;
+  added.scrollTop = 0;
 }
 
 /** Name the monitors that a request has added, which it may have done although others failed. */
 function describeAdded(outcomes = []) {
   const ids = outcomes.filter(({ outcome }) => outcome === "started").map(({ id }) => id);
-  return ids.length > 0 ? `Added ${ids.length.toLocaleString("en")} ${ids.length === 1 ? "monitor" : "monitors"}: ${ids.join(", ")}\n` : "";
+  return ids.length > 0 ? `Added ${ids.length.toLocaleString("en")} ${ids.length === 1 ? "monitor" : "monitors"}: ${ids.join(", ")}` : "";
 }
 
-/** Send a request, replace the previous message with its outcome, and return whether it succeeded. */
-async function send(url, options) {
+/**
+ * Send a request, replace the previous message with its outcome, and return whether it succeeded.
+ * `ifInvalid` introduces the errors of a request that was rejected as a whole.
+ */
+async function send(url, options, ifInvalid = "") {
   try {
     const response = await fetch(url, options);
     const { outcomes, detail = `Request failed (${response.status}).` } = await response.json().catch(() => ({}));
-    showMessage(describeAdded(outcomes) + (response.ok ? "" : detail), response.ok ? "info" : "bad");
+    // The errors come first, because a long list of added monitors would hide them.
+    const errors = response.ok ? [] : [response.status < 500 && !outcomes ? ifInvalid : "", detail];
+    showMessage([...errors, describeAdded(outcomes)].filter(Boolean).join("\n"), response.ok ? "info" : "bad");
     return response.ok;
   } catch {
     showMessage("Cannot reach this member.", "bad");
@@ -156,7 +168,8 @@ async function loadSnoozes() {
   const response = await fetch(`incidents/snoozes?limit=${PAGE}&after=${encodeURIComponent(after)}`, { signal: AbortSignal.timeout(POLL_INTERVAL) });
   if (response.ok) {
     const ends = new Map(Object.entries(await response.json()));
-    rows.forEach((row, id) => row.snooze.textContent = ends.has(id) ? `Snoozed until ${new Date(ends.get(id)).toLocaleString("en-GB")}` : "");
+    const describe = (end) => end ? `Snoozed until ${new Date(end).toLocaleString("en-GB")}` : "Snoozed without an end";
+    rows.forEach((row, id) => row.snooze.textContent = ends.has(id) ? describe(ends.get(id)) : "");
   }
 }
 
@@ -181,15 +194,31 @@ function showRetest(row, id, progress) {
   showOrHideIncident(row);
 }
 
-/** Follow the incidents of the monitors on this page. The server sends their current states, and then each change. */
+/**
+ * Follow the incidents of the monitors on this page. The server sends their current states, and then each change.
+ * A browser reconnects by itself, except after an HTTP error. The next poll then opens a new stream.
+ */
 function watchIncidents(ids) {
-  if (watched !== ids.join("\n")) {
+  if (watched !== ids.join("\n") || stream?.readyState === EventSource.CLOSED) {
     watched = ids.join("\n");
     stream?.close();
     stream = watched ? new EventSource(`incidents/events?limit=${PAGE}&after=${encodeURIComponent(after)}`) : undefined;
     stream?.addEventListener("message", (event) => showIncident(JSON.parse(event.data)));
-    // A retest may have ended while the page was disconnected. The server reports those that still run.
-    stream?.addEventListener("open", () => rows.forEach((row, id) => row.retesting && showRetest(row, id)));
+    let open = false;
+    stream?.addEventListener("open", () => {
+      open = true;
+      warn("incidents", "");
+      // A retest may have ended while the page was disconnected. The server reports those that still run.
+      rows.forEach((row, id) => row.retesting && showRetest(row, id));
+    });
+    // The server ends each stream after some minutes, so only a failed attempt to connect is a problem.
+    stream?.addEventListener("error", () => {
+      warn("incidents", open ? "" : "Reconnecting. The incidents below may be out of date.");
+      open = false;
+    });
+    if (!stream) {
+      warn("incidents", "");
+    }
     stream?.addEventListener("retest", (event) => {
       const { monitor, progress } = JSON.parse(event.data);
       if (rows.has(monitor)) {
@@ -239,13 +268,13 @@ async function load() {
     try {
       const response = await fetch(`monitors?with=results&limit=${PAGE}&after=${encodeURIComponent(requested)}`,
         { signal: AbortSignal.timeout(TIMEOUT) });
-      status.textContent = response.ok ? "" : `The request failed (${response.status}). The monitors below may be out of date.`;
+      warn("monitors", response.ok ? "" : `The request failed (${response.status}). The monitors below may be out of date.`);
       if (response.ok && requested === after) {
         show(await response.json());
       }
     } catch {
       watchIncidents([]);
-      status.textContent = "Connection lost. The monitors below may be out of date.";
+      warn("monitors", "Connection lost. The monitors below may be out of date.");
     }
   }
   clearTimeout(timer);
@@ -278,7 +307,7 @@ async function importFile() {
     const body = new FormData();
     body.append("file", file.files[0]);
     showMessage("Importing the file …");
-    await send("monitors/import", { method: "POST", body });
+    await send("monitors/import", { method: "POST", body }, "No monitors were added.");
     file.value = "";
     load();
   }
@@ -292,6 +321,10 @@ addEventListener("click", (event) => {
   }
 }, { capture: true });
 
+document.getElementById("dismiss").addEventListener("click", () => {
+  showMessage("");
+  file.focus({ preventScroll: true });
+});
 form.addEventListener("submit", add);
 file.addEventListener("change", importFile);
 document.getElementById("first").addEventListener("click", () => turnTo(""));

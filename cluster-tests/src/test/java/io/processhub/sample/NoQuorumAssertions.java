@@ -9,7 +9,7 @@ final class NoQuorumAssertions {
     /** Makes the health endpoint include the reason. */
     static final String HEALTH_DETAILS = "--management.endpoint.health.show-details=always";
 
-    private static final String WHY = "hub 'uptime-monitor' has no quorum on this member";
+    private static final String WHY = "Too few members are reachable";
 
     private NoQuorumAssertions() {
     }

@@ -1,6 +1,7 @@
 package io.processhub.sample;
 
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildWork;
@@ -25,8 +26,12 @@ record RetestEntity(ChildContext<Void> child, Probe probe) implements RetestApi 
         ChildWork work = this.child.currentWork();
         work.publishProgress(new RetestApi.Tally(0, 0, CHECKS));
         int failed = 0;
-        // The Cancel button interrupts this method, but a replacement does not.
-        for (int done = 1; done <= CHECKS && !work.isCanceled(); done++) {
+        for (int done = 1; done <= CHECKS; done++) {
+            // The Cancel button interrupts this method, but a replacement does not.
+            if (work.isCanceled()) {
+                // A method that returns is reported as completed.
+                throw new CancellationException("The retest was canceled");
+            }
             failed += this.probe.callNow(this.child, url).isUp() ? 0 : 1;
             work.publishProgress(new RetestApi.Tally(done, failed, CHECKS));
             Thread.sleep(PAUSE);

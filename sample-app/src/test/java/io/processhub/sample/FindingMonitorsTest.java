@@ -103,7 +103,7 @@ class FindingMonitorsTest extends OneMemberTest {
         await().until(() -> this.target.calls().byChild().getOrDefault("b", List.of()).size() > 3);
         assertThat(this.target.calls().byChild().get("a")).allMatch((call) -> call.asked() - deleted < 0);
         problem(this.api.get("/monitors/a"), 404, "Monitor 'a' does not exist");
-        problem(this.api.delete("/monitors/a"), 404, "there is no child 'a'");
+        problem(this.api.delete("/monitors/a"), 404, "Monitor 'a' does not exist");
         problem(this.api.get("/monitors/" + "x".repeat(600)), 400, "child id: 600 characters");
     }
 

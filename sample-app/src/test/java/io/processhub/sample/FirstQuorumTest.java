@@ -18,20 +18,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("extended")
 class FirstQuorumTest extends OneMemberTest {
 
+    private static final String WHY = "Monitor 'late' may not have been changed, because too few members are reachable";
+
     FirstQuorumTest() throws IOException {
     }
 
     @Test
     void startsThatTimeOutReportEachOutcome() {
         Api.Response answer = this.api.postJson(json("late", "1s"));
-        problem(answer, 503, "child 'late': no quorum, 1 of the 2 voting members");
+        problem(answer, 503, WHY);
+        assertThat(answer.body().at("/outcomes/0/message").asString()).contains("1 of the 2 voting members");
         assertThat(answer.list("outcomes")).singleElement()
             .satisfies((outcome) -> assertThat(outcome.path("outcome").asString()).isEqualTo("no-quorum"));
     }
 
     @Test
     void stopsAreRejected() {
-        problem(this.api.delete("/monitors/late"), 503, "child 'late': no quorum, 1 of the 2 voting members");
+        Api.Response answer = this.api.delete("/monitors/late");
+        problem(answer, 503, WHY);
+        assertThat(answer.body().path("cause").asString()).contains("1 of the 2 voting members");
     }
 
 }

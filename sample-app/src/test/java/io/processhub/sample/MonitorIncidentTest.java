@@ -1,12 +1,14 @@
 package io.processhub.sample;
 
 import java.io.IOException;
+import java.io.Serial;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
@@ -21,11 +23,17 @@ import io.processhub.browser.Chromium;
 import io.processhub.sample.incident.IncidentApi;
 import io.processhub.sample.incident.Incidents;
 import io.processhub.sample.incident.RetestApi;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpFilter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.context.TestPropertySource;
 
@@ -41,6 +49,7 @@ import static org.awaitility.Awaitility.await;
 @TestPropertySource(properties = { "sample.database=jdbc:h2:mem:incidents;DB_CLOSE_DELAY=-1",
         "processhub.durability.store=jdbc", "sample.escalate-after=1h", "sample.timeout=10s",
         "management.endpoint.processhub.show-values=always", "spring.application.name=monitor-incident-test" })
+@Import(MonitorIncidentTest.Gateway.class)
 @Tag("extended")
 class MonitorIncidentTest extends OneMemberTest {
 
@@ -149,6 +158,8 @@ class MonitorIncidentTest extends OneMemberTest {
             page.awaitText(".incident", "Incident open");
             this.api.post("/monitors/shop/incident/snooze", "application/json", "");
             page.awaitText(".incident", "Snoozed until");
+            hub.pauseMessages(new MessageSelector("incident", null, "shop"));
+            page.awaitText(".incident", "Snoozed without an end");
             page.activate("Retest shop");
             page.awaitText(".incident output", "Retest running");
             page.screenshots("snoozed");
@@ -169,6 +180,72 @@ class MonitorIncidentTest extends OneMemberTest {
     }
 
     @Test
+    @Tag("long")
+    void incidentsContinueAfterAnHttpErrorOnTheirStream(@Autowired ProcessHubTemplate hub, @Autowired Gateway gateway)
+            throws Exception {
+        try (Chromium browser = Chromium.start()) {
+            hub.start(monitor("proxied", "/503")).join().orThrow();
+            BrowserPage page = browser.page();
+            page.open(this.api.base() + "/");
+            page.awaitText(".incident", "Incident open");
+
+            gateway.breakStream(1);
+            await().until(() -> gateway.errors.get() == 0);
+            hub.entity(IncidentApi.class, "proxied").escalate();
+            page.awaitText(".incident", "escalations: 1");
+            page.awaitCount("#status:empty", 1);
+
+            gateway.breakStream(Integer.MAX_VALUE);
+            page.awaitText("#status", "The incidents below may be out of date");
+            hub.update(monitor("proxied", "/")).join().orThrow();
+            page.awaitText("#monitors .state", "up");
+            assertThat(page.text("#status")).contains("The incidents below may be out of date");
+            gateway.errors.set(0);
+            page.awaitCount(".incident[hidden]", 1);
+            page.awaitCount("#status:empty", 1);
+        }
+        finally {
+            gateway.errors.set(0);
+        }
+    }
+
+    @Test
+    void pausesWithoutAnEndAreListedAndEndWithTheirMonitor(@Autowired ProcessHubTemplate hub) {
+        for (MessageSelector pause : List.of(MessageSelector.ofGroup("muted"),
+                new MessageSelector("incident", null, "muted"), new MessageSelector(null, "incident", "muted"))) {
+            this.api.postJson(json("muted", "1h"));
+            hub.pauseMessages(pause);
+            assertThat(this.api.get("/incidents/snoozes").text()).isEqualTo("{\"muted\":null}");
+            this.api.delete("/monitors/muted");
+            assertThat(hub.messagePauses()).isEmpty();
+
+            hub.pauseMessages(pause);
+            this.api.postJson(json("muted", "1h"));
+            assertThat(hub.messagePauses()).isEmpty();
+        }
+
+        MessageSelector all = MessageSelector.ofType("incident");
+        hub.pauseMessages(all);
+        assertThat(this.api.get("/incidents/snoozes").text()).isEqualTo("{\"muted\":null}");
+        this.api.delete("/monitors/muted");
+        assertThat(hub.resumeMessages(all)).isTrue();
+    }
+
+    @Test
+    void retestThatIsCutShortWithoutAnInterruptIsCanceled(@Autowired ProcessHubTemplate hub,
+            @Autowired Incidents incidents) {
+        List<ChildProgress.Status> statuses = new CopyOnWriteArrayList<>();
+        try (StateWatch _ = incidents.watchRetest("short",
+                (update) -> update.map(ChildProgress::status).ifPresent(statuses::add))) {
+            incidents.retest("short", this.target.url("/"));
+            await().until(() -> !statuses.isEmpty());
+            hub.cancelMessage(RetestApi.class, "short", "retest");
+            await().until(() -> statuses.getLast() != ChildProgress.Status.RUNNING);
+        }
+        assertThat(statuses.getLast()).isEqualTo(ChildProgress.Status.CANCELED);
+    }
+
+    @Test
     void failedHistoryRowLeavesTheIncidentAndItsEscalation(@Autowired ProcessHubTemplate hub,
             @Autowired DataSource database) {
         IncidentApi incident = hub.entity(IncidentApi.class, "site");
@@ -182,6 +259,39 @@ class MonitorIncidentTest extends OneMemberTest {
         assertThat(incident.acknowledge()).isTrue();
         awaitHistory("site", "acknowledged", "opened");
         assertThat(pendingMessages()).doesNotContain("incident/site");
+    }
+
+    /** Treats the event stream as a proxy does while the application is deployed. */
+    static class Gateway extends HttpFilter {
+
+        @Serial
+        private static final long serialVersionUID = 1L;
+
+        private final AtomicInteger errors = new AtomicInteger();
+
+        private transient volatile Runnable endStream = () -> {
+        };
+
+        /** End the current stream, and reject some requests for the next one. */
+        void breakStream(int requests) {
+            this.errors.set(requests);
+            this.endStream.run();
+        }
+
+        @Override
+        protected void doFilter(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+                throws IOException, ServletException {
+            boolean stream = request.getRequestURI().equals("/incidents/events");
+            if (stream && this.errors.getAndUpdate((left) -> Math.max(0, left - 1)) > 0) {
+                response.setStatus(HttpServletResponse.SC_BAD_GATEWAY);
+                return;
+            }
+            chain.doFilter(request, response);
+            if (stream && request.isAsyncStarted()) {
+                this.endStream = request.getAsyncContext()::complete;
+            }
+        }
+
     }
 
 }

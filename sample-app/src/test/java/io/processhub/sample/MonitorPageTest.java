@@ -39,6 +39,7 @@ class MonitorPageTest extends OneMemberTest {
             page.screenshots("monitors");
             page.activate("Pause a new one");
             page.awaitText("#monitors li .state", "paused");
+            assertThat(page.text("#status")).as("a member without incidents").isEmpty();
             page.activate("Resume a new one");
             page.awaitText("#monitors li .state", "down");
 
@@ -63,13 +64,25 @@ class MonitorPageTest extends OneMemberTest {
         }
     }
 
-    private void importWithExistingIds(BrowserPage page) {
+    private void importWithExistingIds(BrowserPage page) throws IOException {
         upload(page, IntStream.range(10, 12));
         page.awaitText("#added", "Added 2 monitors: m10, m11");
         upload(page, IntStream.range(10, 30));
         page.awaitText("#added", "Added 18 monitors: m12, m13");
-        assertThat(page.text("#added")).contains("m29", "'m10' already exists", "'m11' already exists");
+        assertThat(page.text("#added")).startsWith("2 of 20 monitors were not started")
+            .containsSubsequence("Monitor 'm10' already exists", "Monitor 'm11' already exists", "Added", "m29")
+            .doesNotContain("child");
         page.awaitCount("#monitors li", 20);
+        page.screenshots("imported");
+        page.evaluate("document.querySelector('#file').focus()");
+        page.activate("dismiss");
+        page.awaitCount("#added:empty", 1);
+        assertThat(page.evaluate("document.querySelector('#dismiss').checkVisibility()").asBoolean()).isFalse();
+
+        upload(page, IntStream.of(30, 31, 31));
+        page.awaitText("#added[data-kind=bad]", "line 4");
+        assertThat(page.text("#added")).startsWith("No monitors were added.");
+        assertThat(ids()).hasSize(20);
     }
 
     private void removeByDoubleClick(BrowserPage page) {
@@ -92,7 +105,7 @@ class MonitorPageTest extends OneMemberTest {
         page.activate("Remove m29");
         this.api.delete("/monitors/m29");
         page.activate("confirm");
-        page.awaitText("#added[data-kind=bad]", "m29");
+        page.awaitText("#added[data-kind=bad]", "Monitor 'm29' does not exist");
         assertThat(page.evaluate("scrollY").asInt()).isGreaterThan(500);
         assertThat(page.evaluate("document.querySelector('#added').getBoundingClientRect().top").asInt()).isBetween(0,
                 400);

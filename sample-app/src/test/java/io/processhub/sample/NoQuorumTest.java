@@ -32,7 +32,9 @@ class NoQuorumTest extends OneMemberTest {
 
     private static final String PORT = "processhub.cluster.port";
 
-    private static final String WHY = "hub 'uptime-monitor' has no quorum on this member: 1 of the 2 voting"
+    private static final String WHY = "Too few members are reachable";
+
+    private static final String CAUSE = "hub 'uptime-monitor' has no quorum on this member: 1 of the 2 voting"
             + " members required for a quorum are visible; children cannot be called, started or stopped";
 
     NoQuorumTest() throws IOException {
@@ -49,7 +51,7 @@ class NoQuorumTest extends OneMemberTest {
     void startsAreRejectedWithReasonAndRemedy() {
         Api.Response answer = this.api.postJson(json("a", "1s"));
         problem(answer, 503, WHY);
-        assertThat(answer.detail()).contains("resetClusterSize");
+        assertThat(answer.body().path("cause").asString()).startsWith(CAUSE).contains("resetClusterSize");
         assertThat(answer.body().path("title").asString()).isEqualTo("No quorum");
         assertThat(answer.body().path("visible").asInt()).isEqualTo(1);
         assertThat(answer.body().path("required").asInt()).isEqualTo(2);

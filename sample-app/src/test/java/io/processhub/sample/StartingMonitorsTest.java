@@ -107,9 +107,9 @@ class StartingMonitorsTest extends OneMemberTest {
         this.api.postJson(json("a", "1s"));
         String holder = member().path("id").asString();
         Api.Response alone = this.api.postJson(json("a", "1s"));
-        problem(alone, 409, "child 'a' already exists, on " + holder);
+        problem(alone, 409, "Monitor 'a' already exists");
         Api.Response together = this.api.postJson("[" + json("a", "1s") + "," + json("b", "1s") + "]");
-        problem(together, 409, "1 of 2 monitors were not started:\nchild 'a' already exists");
+        problem(together, 409, "1 of 2 monitors were not started:\nMonitor 'a' already exists");
         assertThat(together.list("outcomes"))
             .extracting((outcome) -> outcome.path("id").asString() + " " + outcome.path("outcome").asString() + " on "
                     + outcome.path("member").asString())

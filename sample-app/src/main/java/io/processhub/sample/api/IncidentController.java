@@ -1,5 +1,6 @@
 package io.processhub.sample.api;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -87,7 +87,7 @@ final class IncidentController {
     }
 
     @GetMapping("/incidents/snoozes")
-    Map<String, Instant> snoozes(@RequestParam(defaultValue = "") String after,
+    Map<String, @Nullable Instant> snoozes(@RequestParam(defaultValue = "") String after,
             @RequestParam(defaultValue = "100") int limit) {
         MonitorPage page = this.monitors.page(null, after, MonitorController.requireLimit(limit));
         return incidents().snoozes(page.monitors().stream().map(MonitorRow::id).toList());
@@ -110,14 +110,14 @@ final class IncidentController {
      * allow few connections.
      */
     @GetMapping("/incidents/events")
-    ResponseEntity<SseEmitter> events(@RequestParam(defaultValue = "") String after,
-            @RequestParam(defaultValue = "100") int limit) {
-        if (this.incidents == null) {
-            // This status tells a browser not to reconnect.
-            return ResponseEntity.noContent().build();
-        }
+    SseEmitter events(@RequestParam(defaultValue = "") String after, @RequestParam(defaultValue = "100") int limit)
+            throws IOException {
         SseEmitter stream = new SseEmitter(STREAM_TIMEOUT.toMillis());
-        for (MonitorRow monitor : this.monitors.page(null, after, MonitorController.requireLimit(limit)).monitors()) {
+        // This sends the headers, so that the page knows that it is connected.
+        stream.send(SseEmitter.event().comment("connected"));
+        List<MonitorRow> page = (this.incidents != null)
+                ? this.monitors.page(null, after, MonitorController.requireLimit(limit)).monitors() : List.of();
+        for (MonitorRow monitor : page) {
             StateWatch watch = incidents().watch(monitor.id(),
                     (incident) -> stream.send(new Update(monitor.id(), incident.orElse(null))));
             stream.onCompletion(watch::close);
@@ -131,7 +131,7 @@ final class IncidentController {
         this.streams.add(stream);
         stream.onCompletion(() -> this.streams.remove(stream));
         stream.onTimeout(stream::complete);
-        return ResponseEntity.ok(stream);
+        return stream;
     }
 
     /** End the streams, because a graceful shutdown would wait for them. */

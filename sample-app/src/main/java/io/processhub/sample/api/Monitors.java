@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
@@ -138,16 +137,11 @@ final class Monitors {
             });
         }
         MonitorApi monitor = this.hub.client(MonitorApi.class, id);
-        try {
-            if (on) {
-                monitor.pause();
-            }
-            else {
-                monitor.resume();
-            }
+        if (on) {
+            monitor.pause();
         }
-        catch (ChildCallException ex) {
-            throw Problems.unavailable(String.valueOf(ex.getMessage()));
+        else {
+            monitor.resume();
         }
     }
 
@@ -170,8 +164,8 @@ final class Monitors {
             return answer.get(seconds, TimeUnit.SECONDS);
         }
         catch (TimeoutException ex) {
-            throw Problems
-                .unavailable("The hub did not respond within " + seconds + " s. The operation may still complete.");
+            throw Problems.unavailable(
+                    "The members did not respond within " + seconds + " s. The request may still take effect.");
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();

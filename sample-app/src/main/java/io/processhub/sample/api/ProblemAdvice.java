@@ -22,7 +22,10 @@ final class ProblemAdvice extends ResponseEntityExceptionHandler {
     /** Handle a hub that is not running or cannot accept requests at the moment. */
     @ExceptionHandler
     ProblemDetail unavailable(ProcessHubException ex) {
-        return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, String.valueOf(ex.getMessage()));
+        ProblemDetail problem = ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE,
+                "The request could not be completed, but may have taken effect. Check the list, and try again.");
+        problem.setProperty(Problems.CAUSE, ex.getMessage());
+        return problem;
     }
 
     /** Handle a lost quorum, adding the numbers of visible and required members. */
@@ -30,6 +33,7 @@ final class ProblemAdvice extends ResponseEntityExceptionHandler {
     ProblemDetail noQuorum(NoQuorumException ex) {
         ProblemDetail problem = unavailable(ex);
         problem.setTitle("No quorum");
+        problem.setDetail("Too few members are reachable. Try again when the others are back.");
         problem.setProperty("visible", ex.quorum().visible());
         problem.setProperty("required", ex.quorum().required());
         return problem;

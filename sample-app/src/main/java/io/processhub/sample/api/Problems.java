@@ -10,8 +10,14 @@ import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
 import org.springframework.web.ErrorResponseException;
 
-/** Factory methods for error responses with RFC 9457 problem details. */
+/**
+ * Factory methods for error responses with RFC 9457 problem details. The page shows the
+ * {@code detail}, so it never contains the hub's text, which addresses a developer.
+ */
 final class Problems {
+
+    /** The property for the hub's own text. */
+    static final String CAUSE = "cause";
 
     private Problems() {
     }
@@ -31,7 +37,9 @@ final class Problems {
 
     /** Report that a child could not be stopped. */
     static ErrorResponseException of(ChildError error) {
-        return problem(status(error), error.message());
+        ErrorResponseException problem = problem(status(error), describe(error));
+        problem.getBody().setProperty(CAUSE, error.message());
+        return problem;
     }
 
     /**
@@ -39,7 +47,7 @@ final class Problems {
      */
     static ErrorResponseException notStarted(int asked, StartResult result) {
         List<ChildError> errors = result.errors();
-        String messages = errors.stream().map(ChildError::message).collect(Collectors.joining("\n"));
+        String messages = errors.stream().map(Problems::describe).collect(Collectors.joining("\n"));
         ErrorResponseException problem = problem(worst(errors),
                 (asked == 1) ? messages : errors.size() + " of " + asked + " monitors were not started:\n" + messages);
         problem.getBody().setProperty("outcomes", StartReport.of(result).outcomes());
@@ -48,6 +56,21 @@ final class Problems {
 
     private static ErrorResponseException problem(HttpStatus status, String detail) {
         return new ErrorResponseException(status, ProblemDetail.forStatusAndDetail(status, detail), null);
+    }
+
+    private static String describe(ChildError error) {
+        return "Monitor '" + error.key() + "' " + switch (error) {
+            case ChildError.AlreadyExists _ -> "already exists";
+            case ChildError.Duplicate _ -> "occurs more than once";
+            case ChildError.NotFound _ -> "does not exist";
+            case ChildError.UnknownType _, ChildError.InvalidArgs _ -> "is not supported by the running members";
+            case ChildError.TimedOut _ ->
+                "may not have been changed, because a member did not respond in time. Check the list.";
+            case ChildError.NoQuorum _ ->
+                "may not have been changed, because too few members are reachable. Check the list.";
+            case ChildError.NotStored _ -> "was not changed, because it could not be stored. Try again later.";
+            case ChildError.Refused _ -> "cannot be changed at the moment. The dashboard shows its state.";
+        };
     }
 
     private static HttpStatus worst(List<ChildError> errors) {

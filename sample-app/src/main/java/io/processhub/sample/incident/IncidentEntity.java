@@ -18,10 +18,12 @@ import org.springframework.transaction.annotation.Transactional;
  * The incidents of one monitor. Each method commits the state, the history row and the
  * escalation message in one transaction, so they agree even if the member is killed.
  */
-@HubEntity(value = "incident", idleTimeout = "1m", retention = "90d")
+@HubEntity(value = IncidentEntity.TYPE, idleTimeout = "1m", retention = "90d")
 @ConditionalOnIncidents
 @Transactional
 class IncidentEntity implements IncidentApi {
+
+    static final String TYPE = "incident";
 
     private static final String ESCALATION = "escalation";
 

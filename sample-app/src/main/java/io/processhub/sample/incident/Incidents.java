@@ -7,10 +7,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
-import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildProgress;
@@ -83,21 +85,37 @@ public final class Incidents {
         return this.hub.pauseMessages(MessageSelector.ofGroup(idOf(monitor)), duration);
     }
 
-    /** Return when the snoozes of those monitors end that have one. */
-    public Map<String, Instant> snoozes(List<String> monitors) {
+    /**
+     * Return when the snoozes of those monitors end that have one, or {@code null} for a
+     * snooze without an end. An operator may also have paused all incidents.
+     */
+    public Map<String, @Nullable Instant> snoozes(List<String> monitors) {
         Map<String, String> byGroup = monitors.stream().collect(Collectors.toMap(Incidents::idOf, (id) -> id));
-        Map<String, Instant> ends = new HashMap<>();
-        for (MessagePause pause : this.hub.messagePauses()) {
-            String monitor = byGroup.get(pause.messages().group());
-            if (monitor != null && pause.until() != null) {
-                ends.merge(monitor, pause.until(), BinaryOperator.maxBy(Comparator.naturalOrder()));
-            }
-        }
+        Map<String, @Nullable Instant> ends = new HashMap<>();
+        // Of a monitor's pauses, the one that ends last remains.
+        pauses().sorted(Comparator.comparing((pause) -> Objects.requireNonNullElse(pause.until(), Instant.MAX)))
+            .forEach((pause) -> {
+                String group = pause.messages().group();
+                ((group != null) ? Stream.ofNullable(byGroup.get(group)) : monitors.stream())
+                    .forEach((monitor) -> ends.put(monitor, pause.until()));
+            });
         return ends;
     }
 
+    /** End the pauses that apply only to these monitors, whoever has set them. */
     public void endSnoozes(List<String> monitors) {
-        snoozes(monitors).keySet().forEach((id) -> this.hub.resumeMessages(MessageSelector.ofGroup(idOf(id))));
+        Set<String> groups = monitors.stream().map(Incidents::idOf).collect(Collectors.toSet());
+        pauses().map(MessagePause::messages)
+            .filter((messages) -> messages.group() != null && groups.contains(messages.group()))
+            .forEach(this.hub::resumeMessages);
+    }
+
+    /** The limit of the incidents has the name of their type. */
+    private Stream<MessagePause> pauses() {
+        return this.hub.messagePauses()
+            .stream()
+            .filter((pause) -> Stream.of(pause.messages().type(), pause.messages().limit())
+                .allMatch((name) -> name == null || name.equals(IncidentEntity.TYPE)));
     }
 
     /** Read the incident without activating its entity. */

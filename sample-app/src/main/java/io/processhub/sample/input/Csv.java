@@ -1,12 +1,15 @@
 package io.processhub.sample.input;
 
-import java.io.ByteArrayInputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
@@ -15,6 +18,7 @@ import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * A CSV table as exported by spreadsheet applications. Fields may be separated by commas,
@@ -31,6 +35,10 @@ record Csv(List<String> columns, List<Row> rows) {
     /** Number of leading records that are searched for the header. */
     private static final int HEADER_SEARCH_LIMIT = 10;
 
+    private static final int MAX_QUOTED_LENGTH = 200;
+
+    private static final char BYTE_ORDER_MARK = '\uFEFF';
+
     /**
      * One CSV record.
      *
@@ -39,13 +47,6 @@ record Csv(List<String> columns, List<Row> rows) {
     record Row(int line, List<String> fields) {
 
         private static Row of(CsvRecord row) {
-            // FastCSV replaces the bytes that it cannot decode. UTF-16 that is read as
-            // another charset contains NUL characters.
-            if (row.getFields().stream().anyMatch((field) -> field.contains("\uFFFD") || field.contains("\0"))) {
-                throw new InvalidInputException("line " + row.getStartingLineNumber()
-                        + ": wrong encoding. Save the file as \"CSV UTF-8\", or specify its"
-                        + " encoding in the Content-Type header, such as text/csv; charset=windows-1252.");
-            }
             return new Row((int) row.getStartingLineNumber(), row.getFields().stream().map(String::strip).toList());
         }
 
@@ -57,49 +58,58 @@ record Csv(List<String> columns, List<Row> rows) {
 
     /**
      * Parse a table.
-     * @param charset the charset of a file without a byte order mark
      * @param required the required columns
      * @throws InvalidInputException if the file is not valid in its charset, no header
      * has the required columns, or the text is not valid CSV
      */
     static Csv read(byte[] file, Charset charset, List<String> required) {
+        String text = StringUtils.trimLeadingCharacter(decode(file, charset), BYTE_ORDER_MARK);
         for (char separator : SEPARATORS) {
-            Csv table = read(file, charset, separator, required);
+            Csv table = read(text, separator, required);
             if (table != null) {
                 return table;
             }
         }
-        throw new InvalidInputException("line 1: '" + firstRow(file, charset)
+        List<String> lines = text.lines().limit(HEADER_SEARCH_LIMIT).map(Csv::quotable).toList();
+        String header = lines.stream().max(likenessTo(required)).orElse("");
+        throw new InvalidInputException("line " + Math.max(1, lines.indexOf(header) + 1) + ": '" + header
                 + "' (expected: a header with the columns " + String.join(",", required) + ")");
     }
 
-    /** Return the first row for an error message, including its quotes. */
-    private static String firstRow(byte[] file, Charset charset) {
+    private static String decode(byte[] file, Charset charset) {
+        ByteBuffer bytes = ByteBuffer.wrap(file);
         try {
-            return CsvReader.builder()
-                .detectBomHeader(true)
-                .quoteCharacter('\0')
-                .ofCsvRecord(new ByteArrayInputStream(file), charset)
-                .stream()
-                .findFirst()
-                .map((row) -> String.join(",", row.getFields()))
-                .orElse("");
+            return charset.newDecoder().decode(bytes).toString();
         }
-        catch (CsvParseException ex) {
-            // The row exceeds FastCSV's size limits.
-            return "";
+        catch (CharacterCodingException ex) {
+            long line = (new String(file, 0, bytes.position(), charset) + "?").lines().count();
+            throw new InvalidInputException("line " + line + ": wrong encoding. Save the file as \"CSV UTF-8\", or"
+                    + " specify its encoding in the Content-Type header, such as text/csv; charset=windows-1252.");
         }
     }
 
-    private static @Nullable Csv read(byte[] file, Charset charset, char separator, List<String> required) {
+    /** Shorten a line for an error message, and make its control characters visible. */
+    private static String quotable(String line) {
+        return StringUtils.truncate(line, MAX_QUOTED_LENGTH).replaceAll("[\\p{Cntrl}&&[^\\t]]", "?");
+    }
+
+    /** A header has more of the required names than a title, or else more fields. */
+    private static Comparator<String> likenessTo(List<String> required) {
+        Function<String, List<String>> names = (line) -> List
+            .of(StringUtils.tokenizeToStringArray(line.toLowerCase(Locale.ROOT), ",;\t|\""));
+        return Comparator.comparing(names,
+                Comparator.<List<String>>comparingLong((found) -> required.stream().filter(found::contains).count())
+                    .thenComparingInt((found) -> Math.min(found.size(), required.size())));
+    }
+
+    private static @Nullable Csv read(String text, char separator, List<String> required) {
         Iterator<CsvRecord> records = CsvReader.builder()
             .fieldSeparator(separator)
             .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
             .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
             .trimWhitespacesAroundQuotes(true)
             .allowUnclosedQuote(false)
-            .detectBomHeader(true)
-            .ofCsvRecord(new ByteArrayInputStream(file), charset)
+            .ofCsvRecord(text)
             .iterator();
         try {
             for (int i = 0; i < HEADER_SEARCH_LIMIT && records.hasNext(); i++) {

@@ -89,15 +89,28 @@ class CsvTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = { "UTF-8", "UTF-16LE", "UTF-16BE" })
-    void byteOrderMarkOverridesTheDeclaredCharset(String encoding) {
-        byte[] file = "\uFEFFid;url\nZürich 東京;x".getBytes(Charset.forName(encoding));
-        assertThat(fields(Csv.read(file, StandardCharsets.ISO_8859_1, COLUMNS)))
-            .containsExactly(List.of("Zürich 東京", "x"));
+    @ValueSource(strings = { "Our sites\n\nid,link\na,x", "Our sites;\n;\n\"ID\";\"link\"\na;x",
+            "Our sites,,\n\nname,link\na,x,y", "Sites, by region\r\r\nlink\tid\r\na\tx" })
+    void wrongHeaderIsFoundBelowATitle(String text) {
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> parse(text))
+            .withMessageStartingWith("line 3: '" + text.lines().toList().get(2) + "' (expected: a header");
     }
 
     @ParameterizedTest
-    @CsvSource({ "ISO-8859-1, 2", "UTF-16LE, 1", "UTF-16BE, 1" })
+    @ValueSource(strings = { "UTF-8", "UTF-16LE", "UTF-16BE" })
+    void byteOrderMarkIsNoPartOfTheHeader(Charset charset) {
+        byte[] file = "\uFEFFid;url\nZürich 東京;x".getBytes(charset);
+        assertThat(fields(Csv.read(file, charset, COLUMNS))).containsExactly(List.of("Zürich 東京", "x"));
+    }
+
+    @Test
+    void replacementCharacterIsValidText() {
+        assertThat(read("Sites \uFFFD\nid,url,note \uFFFD\na,x,caf\uFFFD\nb\uFFFD,y,"))
+            .containsExactly(List.of("a", "x"), List.of("b\uFFFD", "y"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "ISO-8859-1, 2", "UTF-16, 1", "UTF-16LE, 2", "UTF-16BE, 2" })
     void otherEncodingsMustBeDeclared(Charset charset, int line) {
         byte[] file = "id,url\nZürich,x".getBytes(charset);
         assertThat(fields(Csv.read(file, charset, COLUMNS))).containsExactly(List.of("Zürich", "x"));
