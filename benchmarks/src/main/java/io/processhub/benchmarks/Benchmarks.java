@@ -11,6 +11,7 @@ import io.processhub.benchmarks.cluster.ClusterBenchmark;
 import io.processhub.benchmarks.cluster.Comparison;
 import io.processhub.benchmarks.cluster.EntityBenchmark;
 import io.processhub.benchmarks.cluster.OverloadBenchmark;
+import io.processhub.benchmarks.cluster.PauseBenchmark;
 import io.processhub.benchmarks.cluster.SideBySide;
 import io.processhub.benchmarks.growth.GrowthBenchmark;
 import io.processhub.benchmarks.limits.LimitBenchmark;
@@ -32,6 +33,7 @@ public final class Benchmarks {
             new Kind("million", EntityBenchmark.MILLION, EntityBenchmark::measure),
             new Kind("overload", OverloadBenchmark.DEFAULTS, OverloadBenchmark::measure),
             new Kind("callbacks", CallbackBenchmark.DEFAULTS, CallbackBenchmark::measure),
+            new Kind("pauses", PauseBenchmark.DEFAULTS, PauseBenchmark::measure),
             new Kind("memory", EntityBenchmark.MEMORY, EntityBenchmark::measureMemory),
             new Kind("limits", LimitBenchmark.DEFAULTS, LimitBenchmark::measure),
             new Kind("growth", GrowthBenchmark.DEFAULTS, GrowthBenchmark::measure),

@@ -22,6 +22,7 @@ import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.message.limit.ClusterLimits;
 import io.processhub.internal.message.limit.Flow;
 import io.processhub.internal.protocol.LimitMessage.Limit;
+import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.PauseStore;
 import io.processhub.internal.store.SharedRequests;
@@ -140,7 +141,7 @@ public final class MessagePauses {
     }
 
     boolean holds(Flow flow) {
-        return holds(current(), flow.type(), flow.lane().groupKey());
+        return check().test(flow);
     }
 
     /** Return a check by one read, for any number of flows. */
@@ -170,13 +171,12 @@ public final class MessagePauses {
     public MessagePause pause(MessageSelector messages, @Nullable Duration duration, String by,
             PauseSet.Source source) {
         Optional.ofNullable(messages.limit()).ifPresent(this.limits.get()::require);
-        List<PauseSet.Stored> earlier = read().of(messages)
-            .stream()
+        List<PauseSet.Stored> earlier = find(messages).stream()
             .filter((pause) -> pause.content().source() == source)
             .toList();
         PauseSet.Stored added = create(messages, by, source,
                 (duration != null) ? this.clock.millis() + duration.toMillis() : Long.MAX_VALUE);
-        change(List.of(added), earlier, null);
+        change(messages, List.of(added), earlier, null);
         return added.toPause();
     }
 
@@ -195,8 +195,8 @@ public final class MessagePauses {
             .toList();
         PauseSet.Stored added = create(messages, PauseSet.BY_CHILD + message.receiver(), PauseSet.Source.RECEIVER,
                 until);
-        if (change(List.of(added), earlier.stream().filter((known) -> known.until() <= until).toList(), message)
-                && earlier.isEmpty()) {
+        if (change(messages, List.of(added), earlier.stream().filter((known) -> known.until() <= until).toList(),
+                message) && earlier.isEmpty()) {
             this.postponements.info(type, "Child {} has postponed the messages of {} until {}", message.receiver(),
                     messages, added.toPause().until());
         }
@@ -222,19 +222,25 @@ public final class MessagePauses {
 
     /** Remove the pauses with a selector, and return whether there were any. */
     public boolean resume(MessageSelector messages) {
-        List<PauseSet.Stored> pauses = read().of(messages);
-        if (!pauses.isEmpty()) {
-            change(List.of(), pauses, null);
-        }
-        return !pauses.isEmpty();
+        List<PauseSet.Stored> pauses = find(messages);
+        return !pauses.isEmpty() && change(messages, List.of(), pauses, null);
+    }
+
+    /** Read the pauses with a selector, which another member may just have changed. */
+    private List<PauseSet.Stored> find(MessageSelector messages) {
+        List<PauseStore.Row> rows = this.store.get()
+            .pauses()
+            .find(Lane.groupKey(messages.group()), current().of(messages).stream().map(PauseSet.Stored::id).toList(),
+                    this.clock.millis());
+        return new PauseSet(rows.stream().map(MessagePauses::decode).toList()).of(messages);
     }
 
     /** Reading all pauses after each change would be quadratic. */
-    private boolean change(List<PauseSet.Stored> added, List<PauseSet.Stored> removed,
+    private boolean change(MessageSelector messages, List<PauseSet.Stored> added, List<PauseSet.Stored> removed,
             @Nullable StoredMessage postponed) {
         boolean stored = this.store.get()
             .pauses()
-            .change(added.stream().map(MessagePauses::encode).toList(),
+            .change(Lane.groupKey(messages.group()), added.stream().map(MessagePauses::encode).toList(),
                     removed.stream().map(PauseSet.Stored::id).sorted().toList(), postponed);
         if (stored) {
             synchronized (this) {

@@ -25,8 +25,13 @@ public final class PauseSet {
     /** Precedes the ID of the receiver that has set a pause. It is stored. */
     public static final String BY_CHILD = "child ";
 
-    /** The pauses by the hash of their group, which is empty for those of all groups. */
-    private final Map<String, List<Stored>> byGroup;
+    private static final int SHARDS = 256;
+
+    /**
+     * The pauses by the hash of their group, which is empty for those of all groups. They
+     * are divided into shards, so that a change copies only a few of them.
+     */
+    private final Map<Integer, Map<String, List<Stored>>> shards;
 
     /**
      * What a pause's row has besides its times. It is stored as JSON.
@@ -62,34 +67,49 @@ public final class PauseSet {
     }
 
     public PauseSet(List<Stored> all) {
-        this(all.stream().collect(Collectors.groupingBy(PauseSet::groupOf)));
+        this(Map.of(), all, List.of());
     }
 
-    private PauseSet(Map<String, List<Stored>> byGroup) {
-        this.byGroup = byGroup;
+    private PauseSet(Map<Integer, Map<String, List<Stored>>> earlier, List<Stored> added, List<Stored> removed) {
+        Map<Integer, Map<String, List<Stored>>> copies = new HashMap<>();
+        List<Stored> changed = Stream.concat(removed.stream(), added.stream()).toList();
+        for (int i = 0; i < changed.size(); i++) {
+            Stored pause = changed.get(i);
+            String group = Lane.groupKey(pause.content().messages().group());
+            Map<String, List<Stored>> shard = copies.computeIfAbsent(shardOf(group),
+                    (index) -> new HashMap<>(earlier.getOrDefault(index, Map.of())));
+            List<Stored> next = Stream
+                .concat(shard.getOrDefault(group, List.of()).stream().filter((other) -> !other.id().equals(pause.id())),
+                        Stream.ofNullable((i < removed.size()) ? null : pause))
+                .toList();
+            shard.compute(group, (_, _) -> next.isEmpty() ? null : next);
+        }
+        this.shards = new HashMap<>(earlier);
+        this.shards.putAll(copies);
+        this.shards.values().removeIf(Map::isEmpty);
     }
 
-    private static String groupOf(Stored pause) {
-        return Lane.groupKey(pause.content().messages().group());
+    private static int shardOf(String group) {
+        return Math.floorMod(group.hashCode(), SHARDS);
+    }
+
+    private List<Stored> inGroup(String group) {
+        return this.shards.getOrDefault(shardOf(group), Map.of()).getOrDefault(group, List.of());
+    }
+
+    private Stream<Stored> all() {
+        return this.shards.values().stream().flatMap((shard) -> shard.values().stream()).flatMap(List::stream);
     }
 
     /** Return these pauses after a change, which they may include already. */
     PauseSet with(List<Stored> added, List<Stored> removed) {
-        Map<String, List<Stored>> next = new HashMap<>(this.byGroup);
-        Stream.concat(removed.stream(), added.stream())
-            .forEach((pause) -> next.computeIfPresent(groupOf(pause), (_, known) -> {
-                List<Stored> others = known.stream().filter((other) -> !other.id().equals(pause.id())).toList();
-                return others.isEmpty() ? null : others;
-            }));
-        added.forEach((pause) -> next.merge(groupOf(pause), List.of(pause),
-                (known, one) -> Stream.concat(known.stream(), one.stream()).toList()));
-        return new PauseSet(next);
+        return new PauseSet(this.shards, added, removed);
     }
 
     /** Return the pauses of the rows. Rows never change, so only new ones are decoded. */
     PauseSet updatedTo(List<PauseStore.Row> rows, Function<PauseStore.Row, Stored> decoder) {
         Map<String, Stored> gone = HashMap.newHashMap(rows.size());
-        this.byGroup.values().forEach((pauses) -> pauses.forEach((pause) -> gone.put(pause.id(), pause)));
+        all().forEach((pause) -> gone.put(pause.id(), pause));
         List<Stored> added = new ArrayList<>();
         for (PauseStore.Row row : rows) {
             if (gone.remove(row.id()) == null) {
@@ -100,7 +120,7 @@ public final class PauseSet {
     }
 
     boolean isEmpty() {
-        return this.byGroup.isEmpty();
+        return this.shards.isEmpty();
     }
 
     /** Return whether the messages of a type and a group's hash are paused at a time. */
@@ -116,7 +136,7 @@ public final class PauseSet {
     /** Return the pause of those messages that ends last, which may have ended. */
     @Nullable MessagePause lastOf(String type, @Nullable String limit, String group) {
         return Stream.of("", group)
-            .flatMap((key) -> this.byGroup.getOrDefault(key, List.of()).stream())
+            .flatMap((key) -> inGroup(key).stream())
             .filter((pause) -> pause.content().covers(type, limit))
             .max(Comparator.comparingLong(Stored::until))
             .map(Stored::toPause)
@@ -125,7 +145,7 @@ public final class PauseSet {
 
     private long latest(String group, String type, @Nullable String limit) {
         long end = 0;
-        for (Stored pause : this.byGroup.getOrDefault(group, List.of())) {
+        for (Stored pause : inGroup(group)) {
             end = pause.content().covers(type, limit) ? Math.max(end, pause.until()) : end;
         }
         return end;
@@ -133,8 +153,7 @@ public final class PauseSet {
 
     /** Return the pauses that have a selector. */
     List<Stored> of(MessageSelector messages) {
-        return this.byGroup.getOrDefault(Lane.groupKey(messages.group()), List.of())
-            .stream()
+        return inGroup(Lane.groupKey(messages.group())).stream()
             .filter((pause) -> pause.content().messages().equals(messages))
             .toList();
     }
@@ -144,9 +163,7 @@ public final class PauseSet {
      * listed.
      */
     public List<MessagePause> list() {
-        return this.byGroup.values()
-            .stream()
-            .flatMap(List::stream)
+        return all()
             .collect(Collectors.toMap((pause) -> List.of(pause.content().messages(), pause.content().source()),
                     Function.identity(), BinaryOperator.maxBy(Comparator.comparingLong(Stored::until))))
             .values()

@@ -11,13 +11,20 @@ public interface PauseStore {
 
     /**
      * Add and remove pauses in one transaction.
+     * @param group the {@linkplain Lane#groupKey(String) hash} of their group
      * @param postponed the message that causes the change, if any
      * @return {@code false} if nothing has changed, because that message has been removed
      */
-    boolean change(List<Row> added, List<String> removedIds, @Nullable StoredMessage postponed);
+    boolean change(String group, List<Row> added, List<String> removedIds, @Nullable StoredMessage postponed);
 
     /** Return the pauses that end after a time. */
     List<Row> list(long now);
+
+    /**
+     * Return the pauses of one group that end after a time, without reading any others.
+     * @param knownIds finds those that an earlier version has stored without their group
+     */
+    List<Row> find(String group, List<String> knownIds, long now);
 
     /** Return a value that changes whenever the result of {@link #list} does. */
     String fingerprint(long now);

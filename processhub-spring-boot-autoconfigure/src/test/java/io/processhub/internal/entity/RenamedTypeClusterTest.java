@@ -17,6 +17,7 @@ import io.processhub.internal.entity.Purses.SecondRelease;
 import io.processhub.internal.erasure.FinalSearch;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.message.PauseSet;
+import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.PauseStore;
@@ -197,7 +198,7 @@ class RenamedTypeClusterTest {
         tables.commitMessages(List.of(new MessageChange.Send(
                 new StoredMessage("refund", "refund", "sender", new StoredMessage.Invocation("other", "work()", "[]"),
                         null, context, CLOCK.millis(), 0, StoredMessage.Status.DEAD, 1, "failed"))));
-        messages.pauses().change(pauses("wallet"), List.of(), null);
+        messages.pauses().change(Lane.groupKey("wallet"), pauses("wallet"), List.of(), null);
         jdbc.update("insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version)"
                 + " values ('default', '@retention/wallet', 1, 1)");
     }

@@ -56,7 +56,7 @@ final class FairQueue {
     private static final Size GROUPS_PER_QUERY = Size.of("FairQueue.GROUPS_PER_QUERY", 32);
 
     /** How often pauses and postponed turns are checked. */
-    private static final long RECHECK = Duration.ofMillis(250).toNanos();
+    private static final Duration RECHECK = Duration.ofMillis(250);
 
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
@@ -106,12 +106,15 @@ final class FairQueue {
 
     private long reviewedAt;
 
-    /** The millisecond at which an idle lane next has a due row. */
+    /** The millisecond at which an idle lane has a due row, or pauses are checked. */
     private long nextDue = Long.MAX_VALUE;
 
     private long readsAllowedAt;
 
     private Predicate<Flow> paused = (_) -> false;
+
+    /** Whether a lane with due messages has left the turns because of a pause. */
+    private boolean anyPaused;
 
     /** What the dispatcher does next. */
     sealed interface Decision {
@@ -171,7 +174,7 @@ final class FairQueue {
     }
 
     boolean hasDueMessages() {
-        return this.priorities.stream().anyMatch((rotation) -> !rotation.groups.isEmpty());
+        return this.anyPaused || this.priorities.stream().anyMatch((rotation) -> !rotation.groups.isEmpty());
     }
 
     /** Record that a message has just been committed or rescheduled. */
@@ -223,12 +226,10 @@ final class FairQueue {
 
     /** Let a lane with due messages join its group's turns, unless it has already. */
     private void enter(LaneWindow lane, long millis) {
-        if (lane.isIdle(millis)) {
-            this.nextDue = Math.min(this.nextDue, lane.unreadFrom());
-            return;
+        if (!leaves(lane, millis)) {
+            Lane id = lane.flow().lane();
+            rotationOf(id).groups.computeIfAbsent(id.groupKey(), (_) -> new LinkedHashSet<>(2)).add(lane);
         }
-        Lane id = lane.flow().lane();
-        rotationOf(id).groups.computeIfAbsent(id.groupKey(), (_) -> new LinkedHashSet<>(2)).add(lane);
     }
 
     private Rotation rotationOf(Lane lane) {
@@ -253,7 +254,7 @@ final class FairQueue {
         if (delay > 0) {
             return new Wait(Math.min(delay, SECOND));
         }
-        long wait = Math.min(SECOND, Duration.ofMillis(Math.min(this.nextDue - millis, 1000)).toNanos());
+        long wait = SECOND;
         // A priority that has been idle has saved up no turns.
         this.priorities.forEach((rotation) -> rotation.pass = Math.max(rotation.pass, this.virtualTime));
         for (Rotation rotation : this.priorities.stream()
@@ -266,7 +267,7 @@ final class FairQueue {
             }
             wait = Math.min(wait, nanos);
         }
-        return new Wait(wait);
+        return new Wait(Math.min(wait, Duration.ofMillis(Math.min(this.nextDue - millis, 1000)).toNanos()));
     }
 
     private Decision nextIn(Rotation rotation, Predicate<ChildKey> skipped, long now, long millis) {
@@ -294,20 +295,23 @@ final class FairQueue {
         return new Wait(wait);
     }
 
+    /** A paused lane leaves until the next review, or each turn would have to skip it. */
     private boolean leaves(LaneWindow lane, long millis) {
         if (lane.isIdle(millis)) {
             this.nextDue = Math.min(this.nextDue, lane.unreadFrom());
+            return true;
+        }
+        if (this.paused.test(lane.flow())) {
+            this.anyPaused = true;
+            this.nextDue = Math.min(this.nextDue, millis + RECHECK.toMillis());
             return true;
         }
         return !lane.equals(this.lanes.get(lane.flow()));
     }
 
     private Decision nextIn(SequencedSet<LaneWindow> group, Predicate<ChildKey> skipped, long now, long millis) {
-        long wait = RECHECK;
+        long wait = RECHECK.toNanos();
         for (LaneWindow lane : group) {
-            if (this.paused.test(lane.flow())) {
-                continue;
-            }
             boolean unread = lane.canRead(millis) && hasRoom(lane);
             boolean braked = lane.size() > 0 && now - this.readsAllowedAt < 0;
             ChildKey receiver = (unread && !braked && lane.isRoundOver()) ? null : lane.take(now, skipped);
@@ -423,6 +427,7 @@ final class FairQueue {
             }
         }
         this.nextDue = Long.MAX_VALUE;
+        this.anyPaused = false;
         this.lanes.values().forEach((lane) -> enter(lane, millis));
         // Each review visits all lanes.
         this.nextDue = Math.max(this.nextDue, millis + this.lanes.size() / 100);

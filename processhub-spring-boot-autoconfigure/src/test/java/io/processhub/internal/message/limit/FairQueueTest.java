@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -365,6 +366,25 @@ class FairQueueTest {
         assertThat(world.run(3000)).hasSize(20);
         world.paused = (_) -> false;
         assertThat(world.run(90_000)).hasSize(600);
+    }
+
+    @Test
+    void turnsDoNotVisitThePausedGroups() {
+        World world = new World(new Allowance(0, 1000));
+        IntStream.range(0, 10_000).forEach((i) -> world.send("tenant" + i, 1));
+        world.send("other", 500);
+        String other = Lane.groupKey("other");
+        AtomicInteger checks = new AtomicInteger();
+        world.paused = (flow) -> checks.incrementAndGet() > 0 && !flow.lane().groupKey().equals(other);
+        assertThat(world.run(1000)).hasSize(500);
+        // The pauses are checked four times per second, however many turns there are.
+        assertThat(checks).hasValueLessThan(10 * 10_000);
+        assertThat(world.queue.hasDueMessages()).isTrue();
+
+        world.paused = (_) -> false;
+        assertThat(world.run(300)).isNotEmpty();
+        world.run(20_000);
+        assertThat(world.started).hasSize(10_500);
     }
 
     @Test

@@ -200,6 +200,7 @@ class MillionRowsTest {
             Lane lane = new Lane(TextDigest.hex("hub", "PENDING"));
             store.messages().readLanes(List.of(new MessageStore.LaneRange(lane, 1_200_000, 65)));
             store.messages().pauses().fingerprint(1);
+            store.messages().pauses().find("", List.of("known"), 1);
         });
         operations.put("look up and purge keys", () -> {
             store.findKeys(List.of(new TransactionalStore.KeyId(ChildKey.of("k"), new UUID(1, 1))));
