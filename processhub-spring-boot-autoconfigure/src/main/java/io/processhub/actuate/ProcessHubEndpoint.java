@@ -6,6 +6,7 @@ import java.util.Set;
 
 import io.processhub.MessageSelector;
 import io.processhub.internal.actuate.AuditTrail;
+import io.processhub.internal.actuate.BusiestChildren;
 import io.processhub.internal.actuate.ChildDetails;
 import io.processhub.internal.actuate.ChildPage;
 import io.processhub.internal.actuate.Dashboard;
@@ -145,7 +146,7 @@ public final class ProcessHubEndpoint {
 
     private static final List<String> PARTS = List.of("members", "children", "child", "ended", "moves", "ring", "plan",
             "schedules", "state", "summary", "entities", "entity", "messages", "message-groups", "message-pauses",
-            "progress");
+            "progress", "busiest");
 
     /**
      * The actions that respond only after they have completed. All other actions respond
@@ -220,10 +221,10 @@ public final class ProcessHubEndpoint {
      * @param part one of "members", {@code children}, {@code child}, {@code ended},
      * {@code moves}, {@code ring}, {@code plan}, {@code schedules}, {@code state},
      * {@code entities}, {@code entity}, {@code messages}, {@code message-groups},
-     * {@code message-pauses}, {@code progress} and {@code summary}
+     * {@code message-pauses}, {@code progress}, {@code busiest} and {@code summary}
      * @param tag the tag to filter by ({@code children})
      * @param member the boot ID or address of the member to filter by ({@code children},
-     * {@code moves}) or whose weight would change ({@code plan})
+     * {@code moves}, {@code busiest}) or whose weight would change ({@code plan})
      * @param state the state to filter by ({@code children}, {@code messages})
      * @param limit the maximum number of entries ({@code children}, {@code entities},
      * {@code messages}, {@code message-groups}, {@code moves}, {@code
@@ -269,6 +270,7 @@ public final class ProcessHubEndpoint {
             case "child" -> ChildDetails.find(hub, query.key(), values(context));
             case "ended" -> EndedChild.find(hub, query.key(), values(context));
             case "moves" -> MovePage.of(hub, this.moves.of(hub.id()), query);
+            case "busiest" -> BusiestChildren.of(hub, query);
             case "ring" -> HubOverview.ring(hub);
             case "plan" -> PlanPage.of(hub, query);
             case "schedules" -> Map.of("schedules", hub.schedules(values(context)));

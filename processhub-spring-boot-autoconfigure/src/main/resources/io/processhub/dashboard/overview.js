@@ -1,4 +1,5 @@
 import { cordonOrUncordon, drain, preview, rebalance, restartParked, resumeMoves } from "./actions.js";
+import { busiestCard, loadBusiest } from "./busiest.js";
 import { h } from "./dom.js";
 import { moveList } from "./moves.js";
 import { legend, ring } from "./ring.js";
@@ -105,9 +106,9 @@ const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 export const overview = {
   title: () => "Overview",
 
-  load: async () => ({}),
+  load: (hub, params, previous, summary) => loadBusiest(hub, params, summary),
 
-  render(context) {
+  render(context, busiest) {
     const { summary } = context;
     const connected = summary.members.filter((member) => member.status !== "UNREACHABLE").length;
     return [
@@ -118,6 +119,7 @@ export const overview = {
       h("div", { class: "columns" },
         h("div", { class: "stack" },
           card("members", "Members", h("div", { class: "buttons" }, preview(context), rebalance(context)), memberTable(context)),
+          busiestCard(context, busiest),
           card("moves", "Recent moves", null, moveList(summary, summary.moves, "No child has moved since this member started."))),
         h("div", { class: "stack" },
           card("distribution", "Ring", null, ring(summary), h("ul", { class: "legend" }, legend(summary).map((entry) => h("li", {}, entry)))),

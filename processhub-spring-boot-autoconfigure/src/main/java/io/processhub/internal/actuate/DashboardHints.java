@@ -17,7 +17,7 @@ public final class DashboardHints implements RuntimeHintsRegistrar {
             .registerTypeIfPresent(classLoader, CsrfTokens.SERVLET, MemberCategory.INVOKE_PUBLIC_METHODS)
             .registerTypeIfPresent(classLoader, CsrfTokens.REACTIVE, MemberCategory.INVOKE_PUBLIC_METHODS);
         new BindingReflectionHintsRegistrar().registerReflectionHints(hints.reflection(), Dashboard.Session.class,
-                HubSummary.class, StateView.class, ProgressView.class, EntityView.Page.class,
+                HubSummary.class, BusiestChildren.class, StateView.class, ProgressView.class, EntityView.Page.class,
                 MessageOperations.Page.class, EndpointResponses.Written.class, EndpointResponses.WrittenMap.class);
     }
 
