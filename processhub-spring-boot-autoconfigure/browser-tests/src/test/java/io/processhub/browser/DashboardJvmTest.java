@@ -138,6 +138,9 @@ class DashboardJvmTest {
         this.page.awaitText("#attention", "1 child is parked");
         assertThat(this.page.text("#attention")).contains(ShopApplication.ERROR);
         assertThat(this.page.evaluate("document.images[0].naturalWidth").asInt()).as("the logo").isPositive();
+        // Adding no items leaves the cart as the other tests expect it.
+        IntStream.range(0, 500).forEach((_) -> hub().ask("cart-ada", 0, Integer.class).join());
+        this.page.awaitText("#busiest tbody", "cart-ada");
         screenshots("overview");
         this.page.activate("Preview a join");
         this.page.awaitText("dialog[open]", "of 10,000 children would move");

@@ -1,5 +1,6 @@
 package io.processhub.browser;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -182,6 +183,34 @@ class DashboardMembersTest {
         assertThat(this.page.text("#banner")).isEmpty();
         hub(2).startHub().join();
         this.page.awaitText("#children tbody", name(2));
+    }
+
+    @Test
+    void busiestChildIsListedForItsMemberAndOpens() throws Exception {
+        String id = "<b>busy</b>";
+        open("overview");
+        this.page.awaitText("#busiest", "No child has handled a call");
+        hub(0).start(ChildSpec.of(id, "cart", new ShopApplication.Cart.Args("ada", 1, "secret"))).join().orThrow();
+        hub(0).move(id, hub(2).localMember().id()).join();
+        IntStream.range(0, 200).forEach((_) -> hub(0).ask(id, 1, Integer.class).join());
+        this.page.awaitText("#busiest tbody", id);
+        assertThat(this.page.text("#busiest")).contains(name(2), "The work of run is not counted");
+        this.page.screenshots("busiest");
+
+        open("overview?member=" + hub(1).localMember().id().address());
+        this.page.awaitText("#busiest", "No child has handled a call");
+        open("overview?member=" + hub(2).localMember().id().address());
+        this.page.awaitText("#busiest tbody", id);
+        this.page.activate(id);
+        this.page.awaitText("h1", id);
+        assertThat(read("Move " + id)).contains("until members join or leave");
+
+        open("overview?member=" + hub(2).localMember().id().address());
+        kill(2);
+        this.page.awaitCount("#members tbody tr", 2);
+        hub(0).ask(id, 1, Integer.class, Duration.ofMinutes(1)).join();
+        this.page.awaitText("#busiest tbody", id);
+        assertThat(this.page.evaluate("document.getElementById('busiest-member').value").asString()).isEmpty();
     }
 
     private void startChildren(int replicas) {

@@ -24,9 +24,9 @@ public record UnknownParameterAdvisor(Supplier<Dashboard> dashboard) implements 
 
     /** The accepted parameters, by the last segment of the request path. */
     private static final Map<String, Set<String>> BY_PATH = Map.ofEntries(Map.entry("members", Set.of()),
-            Map.entry("ring", Set.of()), Map.entry("busiest", Set.of("member")), Map.entry("summary", Set.of()), Map.entry("state", Set.of("id")),
-            Map.entry("progress", Set.of("id", "limit")), Map.entry("schedules", Set.of()),
-            Map.entry("trigger", Set.of("id")), Map.entry("child", Set.of("id")),
+            Map.entry("ring", Set.of()), Map.entry("busiest", Set.of("member")), Map.entry("summary", Set.of()),
+            Map.entry("state", Set.of("id")), Map.entry("progress", Set.of("id", "limit")),
+            Map.entry("schedules", Set.of()), Map.entry("trigger", Set.of("id")), Map.entry("child", Set.of("id")),
             Map.entry("children", Set.of("tag", "type", "search", "member", "state", "role", "limit", "after")),
             Map.entry("ended", Set.of("id")), Map.entry("pause", Set.of("id", "tag", "type", "dryRun")),
             Map.entry("resume", Set.of("id", "tag", "type", "dryRun")),

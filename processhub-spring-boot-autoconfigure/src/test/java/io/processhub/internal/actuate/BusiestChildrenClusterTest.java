@@ -56,7 +56,8 @@ class BusiestChildrenClusterTest {
 
         long begin = Time.nanos();
         List<CompletableFuture<Void>> calls = IntStream.range(0, 5)
-            .mapToObj((_) -> hub.entity(Api.class, "hot", CallOptions.defaults().withTimeout(TestApplications.LONG)).work())
+            .mapToObj((_) -> hub.entity(Api.class, "hot", CallOptions.defaults().withTimeout(TestApplications.LONG))
+                .work())
             .toList();
         try {
             for (WebMember member : members) {
