@@ -116,6 +116,24 @@ abstract class MessageContract {
         this.receiver.assertState(LongStream.range(0, 60).boxed().toArray(Long[]::new));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = { "plain", "named", "group" })
+    void stopFollowsTheMessagesOfItsThread(String style) {
+        Handle to = this.cluster.create("ordinary");
+        AtomicInteger handled = new AtomicInteger();
+        for (int i = 0; i < 5; i++) {
+            HubMessage message = to.message((_) -> handled.incrementAndGet());
+            this.hub.send(switch (style) {
+                case "named" -> message.named("work-" + i);
+                case "group" -> message.inGroup("tenant-" + i);
+                default -> message;
+            });
+        }
+        this.hub.stop(to.id()).join().orThrow();
+        assertThat(handled).hasValue(5);
+        assertThat(to.inbox()).isEmpty();
+    }
+
     @Test
     void eachCancellationOfANameInterruptsItsMessage() {
         Handle to = this.cluster.create("durable");
