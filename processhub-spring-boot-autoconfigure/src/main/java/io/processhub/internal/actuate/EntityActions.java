@@ -51,7 +51,7 @@ public record EntityActions(OperatedHub hub, @Nullable String type, @Nullable St
     public Object delete() {
         ChildKey key = EntityView.require(this.hub, this.type, this.id).key();
         this.hub.hub().logRequest("delete " + key);
-        HubActions.awaitAlone(() -> this.hub.operations()
+        HubActions.await(this.hub.operations()
             .deleteEntity(Object.class, EntityKeys.id(key),
                     CallOptions.defaults().withEntityType(EntityKeys.type(key))));
         return Map.of("deleted", key.value());

@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,7 +25,6 @@ import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Pauses;
 import io.processhub.internal.runtime.Suggestion;
-import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.schedule.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +92,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
 
     private Object stop() {
         ChildKey key = key();
-        StopResult result = awaitAlone(() -> this.hub.operations().stop(key.value()));
+        StopResult result = await(this.hub.operations().stop(key.value()));
         result.errors().forEach(this::reject);
         return Map.of("id", key.value(), "stoppedOn",
                 result.stopped().getOrDefault(key, List.of()).stream().map(MemberId::value).toList());
@@ -166,14 +164,6 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         catch (CompletionException ex) {
             throw (ex.getCause() instanceof RuntimeException cause) ? cause : ex;
         }
-    }
-
-    /**
-     * Run a removal on a new thread. On the request's pooled thread, it would wait for
-     * the messages that earlier requests have sent.
-     */
-    static <T> T awaitAlone(Supplier<CompletableFuture<T>> removal) {
-        return await(await(CompletableFuture.supplyAsync(removal, Threads.virtual("processhub-action")::start)));
     }
 
     private void reject(ChildError error) {

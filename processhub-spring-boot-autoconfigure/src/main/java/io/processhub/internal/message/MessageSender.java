@@ -21,6 +21,7 @@ import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.EventLoops;
+import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.Lane;
@@ -86,7 +87,8 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
     public CompletableFuture<Void> delivered(List<ChildKey> children, Duration timeout) {
         TransactionalStore database = this.settings.store().database();
         List<ChildKey> others = children.stream().filter((key) -> !key.equals(ChildIdentity.currentKey())).toList();
-        if (database == null || others.isEmpty() || !UnitOfWork.mayHaveSent()) {
+        // An operator is not the sender, although the request's pooled thread may be.
+        if (database == null || others.isEmpty() || Requester.current().isPresent() || !UnitOfWork.mayHaveSent()) {
             return CompletableFuture.allOf();
         }
         String sender = currentSender(null);

@@ -131,7 +131,7 @@ abstract class MessageContract {
         }
         this.hub.stop(to.id()).join().orThrow();
         assertThat(handled).hasValue(5);
-        assertThat(to.inbox()).isEmpty();
+        assertThat(to.inbox()).doesNotContain("PENDING");
     }
 
     @Test

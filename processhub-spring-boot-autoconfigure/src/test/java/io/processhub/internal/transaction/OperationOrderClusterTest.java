@@ -27,6 +27,7 @@ import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartResult;
 import io.processhub.internal.erasure.FinalSearch;
+import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Refused;
 import io.processhub.support.H2Databases;
@@ -190,6 +191,7 @@ class OperationOrderClusterTest {
         assertThat(account.call().amounts()).containsExactly(1L);
 
         CompletableFuture.supplyAsync(() -> delete(account), Thread::startVirtualThread).join().join();
+        new Requester("endpoint", "ada").run(() -> delete(account)).join();
         hub.resumeMessages(MessageSelector.ofGroup("held"));
         account.awaitState(2L);
     }
