@@ -33,7 +33,7 @@ public record ErasureScope(ErasureSelector selector) implements ErasureHolds.Sel
     }
 
     /** Return the entity if only one is selected. */
-    @Nullable ChildKey single() {
+    public @Nullable ChildKey single() {
         String type = this.selector.type();
         String id = this.selector.id();
         return (type != null && id != null) ? EntityKeys.of(type, id) : null;
@@ -53,8 +53,9 @@ public record ErasureScope(ErasureSelector selector) implements ErasureHolds.Sel
 
     @Override
     public boolean concerns(StoredMessage message) {
-        return hasMessage(message.sender(), message.call().receiver(), message.context())
-                || hasCompensation(message.compensation());
+        String group = this.selector.group();
+        return (group != null) ? group.equals(StoredGroup.in(message.context()))
+                : message.parties().anyMatch(this::hasEntity);
     }
 
     /** Return whether a row or its compensation is selected. */
@@ -89,9 +90,8 @@ public record ErasureScope(ErasureSelector selector) implements ErasureHolds.Sel
     }
 
     boolean hasCompensation(@Nullable String json) {
-        return json != null
-                && ValueJson.PLAIN.read(json, StoredMessage.Invocation.class) instanceof StoredMessage.Invocation call
-                && hasEntity(call.receiver());
+        String receiver = StoredMessage.receiverOf(json);
+        return receiver != null && hasEntity(receiver);
     }
 
     boolean hasPause(ErasureStore.MessageRow row) {

@@ -534,7 +534,7 @@ public final class LocalHub implements Hub {
         erasures.requireNotSelected(selector);
         ErasureScope scope = new ErasureScope(selector);
         Predicate<ChildKey> erased = (key) -> scope.hasEntity(key.value());
-        return guard(order().erase(selector,
+        return guard(order().erase(selector, scope.single(),
                 (key, message) -> (message != null) ? scope.concerns(message) : erased.test(key),
                 () -> erasures.erase(selector)), erased, "erase()");
     }

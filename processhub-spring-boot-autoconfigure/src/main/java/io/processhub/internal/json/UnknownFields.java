@@ -73,7 +73,8 @@ final class UnknownFields {
         this.names = names;
         this.trees = trees;
         collect(stored, known);
-        String missing = valuesWithin(known).isEmpty() ? null : JsonTrees.findMissingField(stored, known);
+        String missing = this.fields.keySet().stream().anyMatch(this::hasValues)
+                ? JsonTrees.findMissingField(stored, known) : null;
         Assert.state(missing == null, () -> "it also lacks " + missing + ", so one may have been renamed or moved");
     }
 

@@ -1,6 +1,9 @@
 package io.processhub.internal.store;
 
+import java.util.stream.Stream;
+
 import io.processhub.ChildKey;
+import io.processhub.internal.json.ValueJson;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +57,18 @@ public record StoredMessage(String slot, String id, String sender, Invocation ca
 
     public ChildKey receiver() {
         return ChildKey.of(this.call.receiver());
+    }
+
+    /** Return the children and senders whose erasure includes a part of this message. */
+    public Stream<String> parties() {
+        return Stream
+            .of(this.sender, this.call.receiver(), StoredOrigin.in(this.context), receiverOf(this.compensation))
+            .flatMap(Stream::ofNullable);
+    }
+
+    public static @Nullable String receiverOf(@Nullable String compensation) {
+        return (compensation != null && ValueJson.PLAIN.read(compensation, Invocation.class) instanceof Invocation call)
+                ? call.receiver() : null;
     }
 
     /** Return since when the message could have been delivered. */

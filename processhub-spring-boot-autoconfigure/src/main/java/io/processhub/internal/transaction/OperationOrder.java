@@ -2,7 +2,6 @@ package io.processhub.internal.transaction;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubException;
@@ -55,15 +55,15 @@ public record OperationOrder(String hubId) {
 
     }
 
-    /** Selects a thread's operations of one kind. Those of erasures have no child. */
-    private record Line(Thread thread, String hubId, Kind kind, @Nullable ChildKey child) {
+    /** Selects a thread's operations of one kind. An erasure of many has no child. */
+    private record Line(Thread thread, String hubId, Kind kind, @Nullable String child) {
     }
 
     /** Start children, now or after the commit of any current transaction. */
     public <T> CompletableFuture<T> start(List<ChildKey> children, boolean afterCommit, Duration timeout,
             Supplier<CompletableFuture<T>> work) {
         Operation start = new Operation(() -> "start " + children, afterCommit ? deferring(true) : List.of());
-        children.forEach((child) -> start.follow(child, null, Kind.START, Kind.REMOVAL));
+        children.forEach((child) -> start.follow(child, Kind.START, Kind.REMOVAL));
         return start.submit(lines(Kind.START, children), timeout, work);
     }
 
@@ -74,7 +74,7 @@ public record OperationOrder(String hubId) {
     public <T> CompletableFuture<T> remove(String verb, List<ChildKey> children, Duration timeout,
             CompletableFuture<?> delivered, Supplier<CompletableFuture<T>> work) {
         Operation removal = new Operation(() -> verb + " " + children, deferring(false));
-        children.forEach((child) -> removal.follow(child, null, Kind.MESSAGE, Kind.START, Kind.REMOVAL));
+        children.forEach((child) -> removal.follow(child, Kind.MESSAGE, Kind.START, Kind.REMOVAL));
         if (delivered.state() != Future.State.SUCCESS) {
             removal.earlier.add(delivered);
         }
@@ -83,19 +83,20 @@ public record OperationOrder(String hubId) {
 
     /**
      * Erase data, after the commit of any writing transaction.
+     * @param single the entity, if the selector has only one
      * @param erases selects a child or, if one is given, a message to that child
      */
-    public <T> CompletableFuture<T> erase(Object selector, BiPredicate<ChildKey, @Nullable StoredMessage> erases,
-            Supplier<CompletableFuture<T>> work) {
+    public <T> CompletableFuture<T> erase(Object selector, @Nullable ChildKey single,
+            BiPredicate<ChildKey, @Nullable StoredMessage> erases, Supplier<CompletableFuture<T>> work) {
         Operation erasure = new Operation(() -> "erase " + selector, deferring(false));
         erasure.erases = erases;
-        return erasure.submit(List.of(line(Kind.ERASURE, null)), ChildClient.TIMEOUT, work);
+        return erasure.submit(List.of(line(Kind.ERASURE, single)), ChildClient.TIMEOUT, work);
     }
 
     /** Write a checkpoint, after the commit of any writing transaction. */
     public void checkpoint(ChildKey child, Runnable write) {
         Operation checkpoint = new Operation(() -> "save a checkpoint of '" + child + "'", deferring(false));
-        checkpoint.follow(child, null, Kind.CHECKPOINT);
+        checkpoint.follow(child, Kind.CHECKPOINT);
         var _ = checkpoint.submit(List.of(line(Kind.CHECKPOINT, child)), null, () -> {
             write.run();
             return CompletableFuture.allOf();
@@ -106,7 +107,8 @@ public record OperationOrder(String hubId) {
     public void awaitTurn(ChildKey child, Duration timeout) {
         if (!pending.isEmpty()) {
             Operation call = new Operation(() -> "call '" + child + "'", List.of());
-            call.follow(child, null, Kind.START, Kind.REMOVAL, Kind.ERASURE);
+            call.follow(child, Kind.START, Kind.REMOVAL);
+            call.followErasures(child, null);
             call.awaitEarlier(timeout);
         }
     }
@@ -121,7 +123,8 @@ public record OperationOrder(String hubId) {
         ChildKey child = message.receiver();
         Supplier<String> action = () -> "send a message to '" + child + "'";
         Operation send = new Operation(action, List.of());
-        send.follow(child, message, Kind.REMOVAL, Kind.ERASURE);
+        send.follow(child, Kind.REMOVAL);
+        send.followErasures(child, message);
         send.awaitEarlier(SEND_TIMEOUT);
         store.run();
         if (awaitsDelivery && UnitOfWork.HAS_TRANSACTIONS) {
@@ -141,7 +144,7 @@ public record OperationOrder(String hubId) {
     }
 
     private Line line(Kind kind, @Nullable ChildKey child) {
-        return new Line(Thread.currentThread(), this.hubId, kind, (kind != Kind.ERASURE) ? child : null);
+        return new Line(Thread.currentThread(), this.hubId, kind, Objects.toString(child, null));
     }
 
     private List<Line> lines(Kind kind, List<ChildKey> children) {
@@ -175,16 +178,23 @@ public record OperationOrder(String hubId) {
         /**
          * The last operation of a line stands for the others, because it follows them.
          */
-        void follow(ChildKey child, @Nullable StoredMessage message, Kind... kinds) {
+        void follow(ChildKey child, Kind... kinds) {
             for (Kind kind : kinds) {
                 pending.computeIfPresent(line(kind, child), (_, line) -> {
-                    Collection<Operation> candidates = (kind == Kind.ERASURE) ? line : List.of(line.getLast());
-                    candidates.stream()
-                        .filter((other) -> kind != Kind.ERASURE || other.erases.test(child, message))
-                        .forEach(this::follow);
+                    follow(line.getLast());
                     return line;
                 });
             }
+        }
+
+        void followErasures(ChildKey child, @Nullable StoredMessage message) {
+            Stream<Line> single = ((message != null) ? message.parties() : Stream.of(child.value()))
+                .map((party) -> new Line(Thread.currentThread(), hubId(), Kind.ERASURE, party));
+            Stream.concat(Stream.of(line(Kind.ERASURE, null)), single)
+                .forEach((key) -> pending.computeIfPresent(key, (_, line) -> {
+                    line.stream().filter((other) -> other.erases.test(child, message)).forEach(this::follow);
+                    return line;
+                }));
         }
 
         private void follow(Operation other) {
