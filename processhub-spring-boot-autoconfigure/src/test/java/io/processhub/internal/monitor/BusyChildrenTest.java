@@ -22,6 +22,7 @@ class BusyChildrenTest {
     private static final MemberId SELF = new MemberId("127.0.0.1:5701#1");
 
     @AutoClose
+    @SuppressWarnings("UnusedVariable")
     private final FrozenTime time = new FrozenTime();
 
     private final BusyChildren busy = new BusyChildren();
