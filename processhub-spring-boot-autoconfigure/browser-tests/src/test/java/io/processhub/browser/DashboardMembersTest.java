@@ -191,7 +191,9 @@ class DashboardMembersTest {
         open("overview");
         this.page.awaitText("#busiest", "No child has handled a call");
         hub(0).start(ChildSpec.of(id, "cart", new ShopApplication.Cart.Args("ada", 1, "secret"))).join().orThrow();
-        hub(0).move(id, hub(2).localMember().id()).join();
+        if (!holder(id).equals(hub(2).localMember().id())) {
+            hub(0).move(id, hub(2).localMember().id()).join();
+        }
         IntStream.range(0, 200).forEach((_) -> hub(0).ask(id, 1, Integer.class).join());
         this.page.awaitText("#busiest tbody", id);
         assertThat(this.page.text("#busiest")).contains(name(2), "The work of run is not counted");

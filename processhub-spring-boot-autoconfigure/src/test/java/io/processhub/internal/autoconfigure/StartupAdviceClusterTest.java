@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -186,6 +187,10 @@ class StartupAdviceClusterTest {
                 "processhub.cluster.port=" + FixedPlacement.ports()));
         if (sources.contains(Jdbc.class)) {
             defaults.add("processhub.cluster.bind-address=127.0.0.1");
+        }
+        else {
+            // The long run enables all auto-configuration, which would supply H2.
+            defaults.add("spring.autoconfigure.exclude=" + DataSourceAutoConfiguration.class.getName());
         }
         return TestApplications.run(
                 new SpringApplicationBuilder(TestApplications.Plain.class, WalletEntity.class)
