@@ -30,6 +30,7 @@ import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StateRow;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.time.Backoff;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.CallTransaction;
 import io.processhub.internal.transaction.OperationOrder;
@@ -53,7 +54,7 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
      */
     private static final String THREAD_PREFIX = "@caller/" + UUID.randomUUID() + "/";
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Backoff POLLS = new Backoff(Duration.ofMillis(10), 1.5, Duration.ofMillis(500));
 
     /** Send a message, and return its ID. */
     public String send(HubMessage message, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers) {
@@ -91,15 +92,27 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
         if (database == null || others.isEmpty() || Requester.current().isPresent() || !UnitOfWork.mayHaveSent()) {
             return CompletableFuture.allOf();
         }
+        // The messages of a pipelined call are invisible until it has committed.
+        UnitOfWork.requireCommitted();
         String sender = currentSender(null);
         long now = this.settings.entities().clock().millis();
-        return CompletableFuture.runAsync(
-                () -> awaitNone(() -> database.messages().findFrom(sender, others, now), timeout),
-                Threads.virtual("processhub-order")::start);
+        Supplier<@Nullable String> due = () -> database.messages().findFrom(sender, others, now);
+        try {
+            // Usually none is due. The removal then stays on the caller's thread, with
+            // its context and its deadlock detection.
+            if (due.get() == null) {
+                return CompletableFuture.allOf();
+            }
+        }
+        catch (NotStoredException ex) {
+            // The caller may only have been interrupted. The poll reports an outage.
+        }
+        return CompletableFuture.runAsync(() -> awaitNone(due, timeout), Threads.virtual("processhub-order")::start);
     }
 
     private static void awaitNone(Supplier<@Nullable String> messages, Duration timeout) {
         long end = Time.after(timeout);
+        int polls = 0;
         for (String id = messages.get(); id != null; id = messages.get()) {
             if (Time.hasPassed(end)) {
                 throw new ProcessHubException(
@@ -107,7 +120,7 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
                                 + " to it has not been handled within " + timeout.toMillis()
                                 + " ms. Retry later, or cancel or discard the message.");
             }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            LockSupport.parkNanos(POLLS.delay(++polls).toNanos());
         }
     }
 

@@ -25,6 +25,7 @@ import io.processhub.ProcessHubException;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.type.ChildClient;
@@ -51,19 +52,24 @@ public record OperationOrder(String hubId) {
 
     private enum Kind {
 
-        START, REMOVAL, ERASURE, MESSAGE, CHECKPOINT
+        START, REMOVAL, HELD_REMOVAL, ERASURE, MESSAGE, CHECKPOINT
 
     }
 
-    /** Selects a thread's operations of one kind. An erasure of many has no child. */
-    private record Line(Thread thread, String hubId, Kind kind, @Nullable String child) {
+    /**
+     * Selects a caller's operations of one kind. An erasure of many has no child.
+     *
+     * @param caller a thread or, for a removal that waits for a child's messages, that
+     * child, because each of its calls has a new thread
+     */
+    private record Line(Object caller, String hubId, Kind kind, @Nullable String child) {
     }
 
     /** Start children, now or after the commit of any current transaction. */
     public <T> CompletableFuture<T> start(List<ChildKey> children, boolean afterCommit, Duration timeout,
             Supplier<CompletableFuture<T>> work) {
         Operation start = new Operation(() -> "start " + children, afterCommit ? deferring(true) : List.of());
-        children.forEach((child) -> start.follow(child, Kind.START, Kind.REMOVAL));
+        children.forEach((child) -> start.follow(child, Kind.START, Kind.REMOVAL, Kind.HELD_REMOVAL));
         return start.submit(lines(Kind.START, children), timeout, work);
     }
 
@@ -74,11 +80,12 @@ public record OperationOrder(String hubId) {
     public <T> CompletableFuture<T> remove(String verb, List<ChildKey> children, Duration timeout,
             CompletableFuture<?> delivered, Supplier<CompletableFuture<T>> work) {
         Operation removal = new Operation(() -> verb + " " + children, deferring(false));
-        children.forEach((child) -> removal.follow(child, Kind.MESSAGE, Kind.START, Kind.REMOVAL));
-        if (delivered.state() != Future.State.SUCCESS) {
-            removal.earlier.add(delivered);
+        children.forEach((child) -> removal.follow(child, Kind.MESSAGE, Kind.START, Kind.REMOVAL, Kind.HELD_REMOVAL));
+        if (delivered.state() == Future.State.SUCCESS) {
+            return removal.submit(lines(Kind.REMOVAL, children), timeout, work);
         }
-        return removal.submit(lines(Kind.REMOVAL, children), timeout, work);
+        removal.earlier.add(delivered);
+        return removal.submit(lines(Kind.HELD_REMOVAL, children), timeout, work);
     }
 
     /**
@@ -107,7 +114,7 @@ public record OperationOrder(String hubId) {
     public void awaitTurn(ChildKey child, Duration timeout) {
         if (!pending.isEmpty()) {
             Operation call = new Operation(() -> "call '" + child + "'", List.of());
-            call.follow(child, Kind.START, Kind.REMOVAL);
+            call.follow(child, Kind.START, Kind.REMOVAL, Kind.HELD_REMOVAL);
             call.followErasures(child, null);
             call.awaitEarlier(timeout);
         }
@@ -123,7 +130,7 @@ public record OperationOrder(String hubId) {
         ChildKey child = message.receiver();
         Supplier<String> action = () -> "send a message to '" + child + "'";
         Operation send = new Operation(action, List.of());
-        send.follow(child, Kind.REMOVAL);
+        send.follow(child, Kind.REMOVAL, Kind.HELD_REMOVAL);
         send.followErasures(child, message);
         send.awaitEarlier(SEND_TIMEOUT);
         store.run();
@@ -144,7 +151,9 @@ public record OperationOrder(String hubId) {
     }
 
     private Line line(Kind kind, @Nullable ChildKey child) {
-        return new Line(Thread.currentThread(), this.hubId, kind, Objects.toString(child, null));
+        ThreadContext.Identity sender = (kind == Kind.HELD_REMOVAL) ? ThreadContext.current().identity() : null;
+        return new Line((sender != null) ? sender.key() : Thread.currentThread(), this.hubId, kind,
+                Objects.toString(child, null));
     }
 
     private List<Line> lines(Kind kind, List<ChildKey> children) {

@@ -37,6 +37,7 @@ import io.processhub.support.Timings;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -194,6 +195,57 @@ class OperationOrderClusterTest {
         new Requester("endpoint", "ada").run(() -> delete(account)).join();
         hub.resumeMessages(MessageSelector.ofGroup("held"));
         account.awaitState(2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void childsLaterCallFollowsItsWaitingDeletion(boolean sends) throws Refused {
+        Handle sender = cluster.create("durable");
+        Handle account = accountWith(1);
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        sender.call().plain(script((a) -> a.hub().send(account.message((_) -> release.join()))));
+        sender.call().plain(script((a) -> {
+            var _ = a.hub().deleteEntity(Accounts.Account.class, account.entityId(), DURABLE);
+        }));
+        sender.call().plain(script((a) -> {
+            release.complete(null);
+            if (sends) {
+                a.hub().send(account.message((other) -> other.add(2)));
+            }
+            else {
+                a.hub()
+                    .entity(Accounts.Account.class, account.entityId(), DURABLE)
+                    .plain(script((other) -> other.add(2)));
+            }
+        }));
+        account.awaitState(2L);
+    }
+
+    @RepeatedTest(10)
+    void deletionFollowsTheMessageOfAPipelinedCall() throws Refused {
+        Handle sender = cluster.create("durable");
+        Handle account = accountWith(1);
+        String deletion = script(
+                (a) -> a.hub().deleteEntity(Accounts.Account.class, account.entityId(), DURABLE).join());
+        List<CompletableFuture<Long>> nextCall = new ArrayList<>();
+        sender.call().plain(script((a) -> {
+            nextCall.add(a.hub().client(Accounts.Account.class, sender.id()).later(deletion, script((_) -> {
+            })));
+            a.add(1);
+            a.hub().send(account.message((other) -> other.add(2)));
+        }));
+        nextCall.getFirst().join();
+        assertThat(account.inbox()).isEmpty();
+        assertThat(account.call().amounts()).isEmpty();
+    }
+
+    @RepeatedTest(10)
+    void deletionOfTheCallerIsReportedAsADeadlock() {
+        Handle caller = cluster.create("durable");
+        String deletion = script(
+                (a) -> a.hub().deleteEntity(Accounts.Account.class, caller.entityId(), DURABLE).join());
+        assertThatThrownBy(() -> caller.call().plain(script((_) -> cluster.create("durable").call().plain(deletion))))
+            .hasMessageContaining("Deadlock");
     }
 
     @Test
