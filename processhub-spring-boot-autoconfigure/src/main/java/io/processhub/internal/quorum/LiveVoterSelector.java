@@ -339,13 +339,9 @@ final class LiveVoterSelector {
             .stream()
             .anyMatch((voter) -> !isLeaving(voter.getKey()) && (voter.getKey().equals(this.member.self())
                     || this.lease.hasConfirmed(voter.getKey(), voter.getValue())));
-        if (known && chosen.keySet().stream().anyMatch(this::isLeaving) && mayRemove()) {
+        if (known && chosen.keySet().stream().anyMatch(this::isLeaving) && this.beforeRemoval.haveAllResponded()) {
             chosen.keySet().removeIf(this::isLeaving);
         }
-    }
-
-    private boolean mayRemove() {
-        return this.beforeRemoval.haveAllResponded();
     }
 
     boolean isPreparingRemoval() {

@@ -285,7 +285,8 @@ public final class ReplicaCondition {
     /** Return whether the replica has run for long enough to show that it works. */
     public boolean hasWorked(Instant now) {
         boolean silent = needsHeartbeat() && this.heartbeatsUntil == null;
-        return hasElapsed(silent ? SILENT_WORKING_TIME : WORKING_TIME, this.workingSince, now);
+        return this.workingSince != null
+                && !now.isBefore(this.workingSince.plus(silent ? SILENT_WORKING_TIME : WORKING_TIME));
     }
 
     /** Return how well an active replica works. */
@@ -299,10 +300,6 @@ public final class ReplicaCondition {
 
     private boolean hasRecentHeartbeat(Instant now) {
         return this.heartbeatsUntil != null && now.minus(RECENT).isBefore(this.heartbeatsUntil);
-    }
-
-    private static boolean hasElapsed(Duration time, @Nullable Instant since, Instant now) {
-        return since != null && !now.isBefore(since.plus(time));
     }
 
     /** Return how long an instance must run to outlast those that have failed. */
