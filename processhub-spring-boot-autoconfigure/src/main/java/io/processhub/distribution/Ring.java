@@ -76,14 +76,18 @@ final class Ring {
         this.members.forEach((member) -> shares.put(member.id(), 0.0));
         for (int i = 0; i < this.points.length; i++) {
             long before = this.points[(i == 0) ? this.points.length - 1 : i - 1];
-            shares.merge(this.members.get(place(i)).id(), part(this.points[i] - before), Double::sum);
+            shares.merge(this.members.get(place(i)).id(), part(before, this.points[i]), Double::sum);
         }
         return shares;
     }
 
-    /** Convert an arc to a fraction of the ring. A single point covers the whole ring. */
-    private double part(long arc) {
-        return (this.points.length == 1) ? 1 : (arc >>> 1) * 0x1p-63;
+    /**
+     * Convert an arc to a fraction of the ring. Only the 53 highest bits of its ends
+     * count, so that the fractions add up without rounding. A single point covers the
+     * whole ring.
+     */
+    private double part(long from, long to) {
+        return (this.points.length == 1) ? 1 : Math.floorMod((to >> 11) - (from >> 11), 1L << 53) * 0x1p-53;
     }
 
     /**

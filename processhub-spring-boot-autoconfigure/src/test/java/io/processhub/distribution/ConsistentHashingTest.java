@@ -115,7 +115,8 @@ class ConsistentHashingTest {
     void reportedSharesFollowWeights() {
         List<Member> members = List.of(weighted(1, 1), weighted(2, 3));
         Map<MemberId, Double> shares = new ConsistentHashing(2000).shares(members);
-        assertThat(shares.values().stream().mapToDouble(Double::doubleValue).sum()).isEqualTo(1, within(1e-9));
+        assertThat(shares.values().stream().mapToDouble(Double::doubleValue).sum()).isEqualTo(1.0);
+        assertThat(new ConsistentHashing().shares(members(1))).containsExactly(Map.entry(member(1).id(), 1.0));
         assertThat(shares.get(members.get(1).id())).isEqualTo(0.75, within(0.05));
         assertThat(new ConsistentHashing(1).shares(members(1))).containsExactly(Map.entry(member(1).id(), 1.0));
         assertThat(new ConsistentHashing(1).shares(List.of())).isEmpty();
