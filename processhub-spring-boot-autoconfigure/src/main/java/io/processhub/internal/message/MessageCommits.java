@@ -109,10 +109,18 @@ final class MessageCommits implements MessageOutbox {
         for (MessageChange change : changes) {
             this.cancellations.committed(change);
             if (change instanceof MessageChange.Send(StoredMessage message)
-                    && message.status() == StoredMessage.Status.PENDING && message.dueAt() <= this.inboxes.now()) {
+                    && message.status() == StoredMessage.Status.PENDING && message.dueAt() <= this.inboxes.now()
+                    && !isLeftToPoll(message)) {
                 announce(addresseeOf(message), message.readyAt());
             }
         }
+    }
+
+    /** Announcing a paused message would activate its entity on another member. */
+    private boolean isLeftToPoll(StoredMessage message) {
+        PauseSet pauses = this.inboxes.pauses().known();
+        return !pauses.isEmpty() && addresseeOf(message) instanceof Addressee.Receiver(ChildKey key)
+                && pauses.holds(this.inboxes.typeOf(key), null, MessageEncoder.groupKeyOf(message), this.inboxes.now());
     }
 
     StoredMessage assignLane(StoredMessage message, @Nullable String group, HubMessage.Priority priority) {

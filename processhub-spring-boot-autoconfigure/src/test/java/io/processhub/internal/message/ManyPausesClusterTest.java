@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.processhub.HubEntity;
@@ -34,6 +35,8 @@ import static org.awaitility.Awaitility.await;
 class ManyPausesClusterTest {
 
     private static final Set<String> DELIVERED = ConcurrentHashMap.newKeySet();
+
+    private static final AtomicInteger ACTIVATED = new AtomicInteger();
 
     /** Time is frozen, because a member also refreshes its copy twice per second. */
     @Test
@@ -99,6 +102,29 @@ class ManyPausesClusterTest {
         }
     }
 
+    @Tag("long")
+    @Test
+    void pausedMessagesActivateNoEntityOnAnotherMember() {
+        try (TestDatabase database = TestDatabase.postgres();
+                TestApplications members = members(database.url(), "none")) {
+            ProcessHubTemplate first = members.startHub(Application.class);
+            members.startHub(Application.class);
+            await().until(() -> first.members().size() == 2);
+            List<String> tenants = tenants(200);
+            tenants.forEach((tenant) -> first.pauseMessages(MessageSelector.ofGroup(tenant)));
+            ACTIVATED.set(0);
+            tenants.forEach((tenant) -> send(first, tenant));
+            List<String> others = IntStream.range(0, 10).mapToObj((i) -> "other" + i).toList();
+            others.forEach((tenant) -> send(first, tenant));
+            await().until(() -> DELIVERED.containsAll(others));
+            // An entity is activated again if its range is still moving.
+            assertThat(ACTIVATED).hasValueBetween(others.size(), 2 * others.size());
+
+            tenants.forEach((tenant) -> first.resumeMessages(MessageSelector.ofGroup(tenant)));
+            await().until(() -> DELIVERED.containsAll(tenants));
+        }
+    }
+
     private static List<String> tenants(int count) {
         return IntStream.range(0, count).mapToObj((i) -> "tenant" + i).toList();
     }
@@ -123,6 +149,10 @@ class ManyPausesClusterTest {
 
     @HubEntity("inbox")
     static class InboxEntity implements Inbox {
+
+        InboxEntity() {
+            ACTIVATED.incrementAndGet();
+        }
 
         @Override
         public void receive(String tenant) {
