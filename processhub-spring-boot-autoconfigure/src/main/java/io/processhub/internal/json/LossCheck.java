@@ -116,7 +116,7 @@ final class LossCheck {
         return read(source, type, json, (owner, name) -> {
             if (seemsRenamed(json.get(), owner, name) || required.test(owner, name)) {
                 throw DatabindException.from((JsonParser) null, owner.getName() + " has no field '" + name
-                        + "', so its value would be lost. Use a class that has the field, add @JsonAlias if it was renamed, or discard it with @JsonIgnoreProperties(\""
+                        + "'. Use a class that has the field, add @JsonAlias if it was renamed, or discard it with @JsonIgnoreProperties(\""
                         + name + "\")");
             }
         }, new LinkedHashSet<>());

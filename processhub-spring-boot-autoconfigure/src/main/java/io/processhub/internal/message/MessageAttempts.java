@@ -197,7 +197,7 @@ final class MessageAttempts {
             return true;
         }
         if (outcome.verdict() == Verdict.UNSUPPORTED) {
-            warn("A message to child {} waits for a version of the child that supports it: {}",
+            warn("A message to child {} waits for a version of the child that supports it. If only an added field is unknown, the wait also ends when the member that sent the message leaves, and the message then runs without that field. Cause: {}",
                     "do not support a message", message.receiver(), outcome.cause());
             return retry(message, UNSUPPORTED_DELAY, message.attempts(), outcome);
         }
