@@ -243,7 +243,7 @@ public final class ProcessHubEndpoint {
      * @param search a part of the child ID to filter by, in any case ({@code children}),
      * or words in the receiver, method or error ({@code messages})
      * @param prefix the beginning of the IDs to list ({@code entities})
-     * @param group the group to filter by ({@code messages})
+     * @param group the group to filter by ({@code messages}, {@code message-pauses})
      * @param role {@code active} to select by the active replica and the child's own
      * state, as the counts do, or {@code standby}. By default, {@code member} and
      * {@code state} match any replica ({@code children})
@@ -280,7 +280,7 @@ public final class ProcessHubEndpoint {
             case "entity" -> EntityView.find(hub, query, values(context));
             case "messages" -> new MessageOperations(hub).list(query, values(context));
             case "message-groups" -> new MessageOperations(hub).groups(query);
-            case "message-pauses" -> new MessagePauseOperations(hub).list();
+            case "message-pauses" -> new MessagePauseOperations(hub).list(query.group());
             case "summary" -> HubSummary.of(hub, this.moves.of(hub.id()), values(context));
             default -> throw RejectedRequestException.unknown("part", part, PARTS);
         };

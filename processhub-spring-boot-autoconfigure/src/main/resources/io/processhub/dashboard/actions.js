@@ -218,7 +218,7 @@ export function resumeMessages(context, shown) {
   const subject = `messages of ${selection(shown[0])}`;
   let pauses = shown;
   return confirmed(context, "Resume", subject, async () => {
-    pauses = (await read(context.hub, "message-pauses")).pauses
+    pauses = (await read(context.hub, "message-pauses", { group: shown[0].group })).pauses
       .filter((pause) => JSON.stringify(selector(pause)) === JSON.stringify(selector(shown[0])));
     return pauses.length === 0 ? nothing("resume", `The ${subject} have no pause of their own.`)
       : (pauses.length > 1 || pauses[0].by !== shown[0].by) && `This ends ${count(pauses.length, "pause")}, set by ${pauses.map(({ by }) => by).sort().join(" and ")}.`;

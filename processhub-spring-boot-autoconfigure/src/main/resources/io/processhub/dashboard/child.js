@@ -104,6 +104,9 @@ function livePage(context, { child, moves, state, progress }) {
       entityHref(child.id) && h("a", { class: "button", href: entityHref(child.id) }, "Show entity"),
       pauseOrResume(context, child.id, status === "PAUSED"), restart(context, child.id, idle), move(context, child, idle),
       status !== "PASSIVATED" && stop(context, child))),
+    entityHref(child.id) && context.mayAct && h("p", { key: "no-pause", id: "no-pause", class: "note" }, "An entity cannot be paused. ",
+      summary.messages && ["You can ", h("a", { href: href("messages", { state: "pending", type: child.type }) }, "pause the messages of its type"),
+        " or of a group, but calls continue."]),
     errorNotice("Last error", mainReplica(child)?.error),
     h("div", { key: "columns", class: "columns even" },
       h("div", { class: "stack" },
@@ -135,7 +138,7 @@ export const child = {
   tab: "children",
 
   async load(hub, { id }, earlier) {
-    const [found, { moves = [] }, progress] = await Promise.all([
+    const [found, { moves = [], rangeMove }, progress] = await Promise.all([
       read(hub, "child", { id }).then((details) => ({ child: details }), (error) => {
         if (error.status !== 404) {
           throw error;
@@ -145,7 +148,7 @@ export const child = {
       read(hub, "moves", { id, limit: MAX_MOVES }),
       loadProgress(hub, id),
     ]);
-    return { ...found, moves, progress, state: found.child && await loadState(hub, found.child, earlier?.state) };
+    return { ...found, moves: rangeMove ? [rangeMove] : moves, progress, state: found.child && await loadState(hub, found.child, earlier?.state) };
   },
 
   render: (context, data) => (!data ? title(context.params.id) : data.child ? livePage(context, data) : endedPage(context, data)),

@@ -3,7 +3,7 @@ import { read } from "./api.js";
 import { h } from "./dom.js";
 import { PAGE_SIZE, filterForm, pager } from "./lists.js";
 import { href } from "./route.js";
-import { SHOW_VALUES, card, childLink, code, count, date, duration, empty, errorText, heading, number, relativeTime, table } from "./widgets.js";
+import { SHOW_VALUES, card, childLink, code, count, date, duration, empty, errorText, heading, number, pill, relativeTime, table } from "./widgets.js";
 
 /** The pauses, limits and backlogs of messages, and the stored messages in one state in the order of their times. */
 
@@ -73,20 +73,23 @@ const limits = (context, found) => card("limits", "Limits", null, table([
   actions(context, ({ name }) => pauseMessages(context, { limit: name })),
 ], found, ({ name }) => name));
 
-const selectorKey = ({ type, limit, group }) => JSON.stringify([type, limit, group]);
+const selectorKey = ({ type, limit, group }) => JSON.stringify([type || null, limit || null, group || null]);
 
 const lines = (render) => (same) => same.map((pause) => h("div", {}, render(pause)));
 
-/** The pauses with one selector share a row, because they end together. */
+/** The pauses with one selector share a row, because they end together. Only rows that the group filter can find are omitted. */
 function pauses(context, found) {
-  const rows = [...Map.groupBy(found.pauses, selectorKey).values()].slice(0, PAGE_SIZE);
+  const { group } = context.params;
+  const rows = [...Map.groupBy(found.pauses, selectorKey).values()].filter(([pause], index) => index < PAGE_SIZE || group || !pause.group);
   const shown = rows.flat().length;
-  return card("pauses", "Pauses", h("span", { class: "quiet" }, shown < found.count && `The first ${shown} of `, count(found.count, "pause")), table([
+  const title = group ? `Pauses that can apply to group ${group}` : "Pauses";
+  return card("pauses", title, h("span", { class: "quiet" }, shown < found.count && `The first ${shown} of `, count(found.count, "pause")), table([
     ["Messages of", ([pause]) => selection(pause), "lead wide"],
     ["Set by", lines(({ by, since }) => [by, " ", h("span", { class: "quiet" }, relativeTime(since))]), "lead"],
     ["Ends", lines(({ until }) => (until ? relativeTime(until) : "When resumed"))],
     actions(context, (same) => resumeMessages(context, same)),
-  ], rows, ([pause]) => selectorKey(pause)));
+  ], rows, ([pause]) => selectorKey(pause)),
+  shown < found.count && h("p", { class: "note" }, "To find the pauses of another group, enter it in the Group filter below."));
 }
 
 const causes = (waiting = {}) => Object.keys(waiting).length > 0 && card("causes", "Why the oldest due messages wait", null, table([
@@ -94,22 +97,31 @@ const causes = (waiting = {}) => Object.keys(waiting).length > 0 && card("causes
   ["Messages", ([cause, found]) => dueLink(found.count, { cause })],
 ], Object.entries(waiting), ([cause]) => cause));
 
-/** List the largest backlogs, followed by the oldest of the others. */
-function groups(context, { count: total, largest = [], oldest = [] }) {
-  const found = [...largest, ...oldest.filter(({ group }) => !largest.some((row) => row.group === group))];
+/** Offer to resume messages that have a pause of their own, and otherwise to pause them. */
+function pauseOrResumeMessages(context, selected, known = []) {
+  const own = known.filter((pause) => selectorKey(pause) === selectorKey(selected));
+  return own.length > 0 ? resumeMessages(context, own) : pauseMessages(context, selected);
+}
+
+function pauseMarker({ group, pauses: known }) {
+  const own = known.filter((pause) => group && pause.group === group);
+  return own.length > 0 && [" ", pill(own.some(({ type, limit }) => !type && !limit) ? "Paused" : "Partly paused", "warn")];
+}
+
+function groups(context, { total, found }) {
   return found.length > 0 && card("groups", "Largest and oldest backlogs", h("span", { class: "quiet" }, count(total, "group")), table([
-    ["Group", ({ group, types = [] }) => [group ? h("a", { class: "id", href: href("messages", { state: "pending", group }) }, group) : "No group",
-      h("small", {}, types.join(", "))], "lead wide"],
+    ["Group", (row) => [row.group ? h("a", { class: "id", href: href("messages", { state: "pending", group: row.group }) }, row.group) : "No group",
+      pauseMarker(row), h("small", {}, row.types?.join(", "))], "lead wide"],
     ...backlog,
-    actions(context, ({ group }) => group && pauseMessages(context, { group })),
+    actions(context, ({ group, pauses: known }) => group && pauseOrResumeMessages(context, { group }, known)),
   ], found, ({ group }) => JSON.stringify(group ?? null)));
 }
 
 /** The filters of the list also select what these actions apply to. */
-function bulkActions(context, page) {
+function bulkActions(context, page, paused) {
   const { state, type, group, search } = context.params;
   if (state === "pending" || state === "due") {
-    return [(type || group) && pauseMessages(context, { type, group }),
+    return [(type || group) && pauseOrResumeMessages(context, { type, group }, paused?.pauses),
       state === "pending" && page?.messages?.length > 0 && discardPending(context, { type, group, search })];
   }
   return page?.messages?.[0]?.state === "DEAD" && !type && !group && retryOrDiscardAll(context, search?.trim());
@@ -117,6 +129,16 @@ function bulkActions(context, page) {
 
 /** A member that only calls does not count the backlog. */
 const unlessCallOnly = (error) => (error.status === 409 ? null : Promise.reject(error));
+
+/** Load the largest backlogs, followed by the oldest of the others. A group's pauses are read separately only if `listed` may lack them. */
+async function loadGroups(hub, listed, filter) {
+  const [backlogs, paused] = await Promise.all([read(hub, "message-groups", { limit: GROUPS }).catch(unlessCallOnly), listed]);
+  const { largest = [], oldest = [] } = backlogs ?? {};
+  const covers = (group) => (filter ? group === filter : paused.count === (paused.pauses?.length ?? 0));
+  const pausesOf = async (group) => (!group || covers(group) ? paused : await read(hub, "message-pauses", { group })).pauses ?? [];
+  const rows = [...largest, ...oldest.filter(({ group }) => !largest.some((row) => row.group === group))];
+  return backlogs && { total: backlogs.count, found: await Promise.all(rows.map(async (row) => ({ ...row, pauses: await pausesOf(row.group) }))) };
+}
 
 /** Pending messages are listed in the order of their times, so the due ones come first. */
 async function loadDue(hub, filters, cause) {
@@ -143,8 +165,11 @@ export const messages = {
   title: () => "Messages",
 
   async load(hub, params, earlier, summary) {
-    return (await summary).messages && Promise.all([loadPage(hub, params, earlier?.[0]),
-      read(hub, "message-pauses"), read(hub, "message-groups", { limit: GROUPS }).catch(unlessCallOnly)]);
+    if (!(await summary).messages) {
+      return undefined;
+    }
+    const paused = read(hub, "message-pauses", { group: params.group });
+    return Promise.all([loadPage(hub, params, earlier?.[0]), paused, loadGroups(hub, paused, params.group)]);
   },
 
   render(given, loaded) {
@@ -153,7 +178,7 @@ export const messages = {
     const { state, type, group, search } = context.params;
     const cause = state === "due" && context.params.cause;
     return [
-      h("div", { class: "title" }, heading("Messages"), h("div", { class: "buttons" }, bulkActions(context, page))),
+      h("div", { class: "title" }, heading("Messages"), h("div", { class: "buttons" }, bulkActions(context, page, paused))),
       paused?.count > 0 && pauses(context, paused),
       context.summary.messageLimits?.length > 0 && limits(context, context.summary.messageLimits),
       causes(context.summary.messages?.waiting),

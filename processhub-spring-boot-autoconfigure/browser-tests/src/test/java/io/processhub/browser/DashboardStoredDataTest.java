@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -153,11 +154,47 @@ class DashboardStoredDataTest {
     }
 
     @Test
+    void pauseBeyondTheListedOnesIsMarkedFoundAndResumed() {
+        ProcessHubTemplate hub = this.shop.hub();
+        List<MessageSelector> groups = IntStream.range(0, 1010)
+            .mapToObj((i) -> MessageSelector.ofGroup("g" + i))
+            .toList();
+        groups.forEach(hub::pauseMessages);
+        try {
+            String group = hub.messagePauses().getLast().messages().group();
+            hub.send(HubMessage.toEntity(Wallet.class, "tenant", (wallet) -> wallet.deposit(1, "resumed"))
+                .inGroup(group));
+            open("overview");
+            this.page.awaitText("#attention", "not listed here: 1007");
+            open("messages?state=pending");
+            this.page.awaitText("#pauses", "enter it in the Group filter");
+            this.page.awaitText("#groups .pill", "Paused");
+            assertThat(this.page.text("#groups button")).isEqualTo("Resume");
+
+            this.page.activate(group);
+            this.page.awaitCount("#pauses tbody tr", 1);
+            assertThat(this.page.text(".title button")).isEqualTo("Resume");
+            this.page.activate("Resume messages of group " + group);
+            this.page.awaitText("#toast", "Ended 1 pause");
+            this.page.awaitText("#messages", "No messages on this page");
+            assertThat(hub.messagePauses()).hasSize(1009);
+        }
+        finally {
+            groups.forEach(hub::resumeMessages);
+        }
+    }
+
+    @Test
     void entityActionsUseTheOperatorsTerms() {
         wallet("eve").deposit(1, "first");
         open("children?type=wallet");
         this.page.tabTo("Pause messages of type wallet");
         assertThat(this.page.text(".title")).doesNotContain("Pause all");
+
+        open("child?id=@entity/wallet/eve");
+        this.page.awaitText("#no-pause", "An entity cannot be paused");
+        this.page.activate("pause the messages of its type");
+        this.page.tabTo("Pause messages of type wallet");
 
         open("entity?type=wallet&id=eve");
         this.page.activate("Delete eve");

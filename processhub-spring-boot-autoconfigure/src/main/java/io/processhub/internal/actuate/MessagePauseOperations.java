@@ -37,8 +37,13 @@ public record MessagePauseOperations(OperatedHub hub) {
         return new Row(messages.type(), messages.limit(), messages.group(), pause.by(), pause.since(), pause.until());
     }
 
-    public Page list() {
-        List<MessagePause> pauses = MessageOperations.guarded(this.hub.operations()::messagePauses);
+    /** List all pauses, or those that can apply to a group. */
+    public Page list(@Nullable String group) {
+        List<MessagePause> pauses = MessageOperations.guarded(this.hub.operations()::messagePauses)
+            .stream()
+            .filter((pause) -> group == null || pause.messages().group() == null
+                    || group.equals(pause.messages().group()))
+            .toList();
         return new Page(pauses.stream()
             .sorted(Comparator.comparing((pause) -> pause.messages().group() != null))
             .limit(MAX_LISTED)

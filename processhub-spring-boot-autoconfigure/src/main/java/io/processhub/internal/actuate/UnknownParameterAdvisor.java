@@ -40,7 +40,7 @@ public record UnknownParameterAdvisor(Supplier<Dashboard> dashboard) implements 
             Map.entry("resume-moves", Set.of()), Map.entry("rebalance", Set.of()),
             Map.entry("reset-cluster-size", Set.of("members", "force")),
             Map.entry("messages", Set.of("id", "state", "type", "group", "search", "limit", "after")),
-            Map.entry("message-groups", Set.of("type", "limit")), Map.entry("message-pauses", Set.of()),
+            Map.entry("message-groups", Set.of("type", "limit")), Map.entry("message-pauses", Set.of("group")),
             Map.entry("pause-messages", Set.of("type", "limit", "group", "duration")),
             Map.entry("resume-messages", Set.of("type", "limit", "group")),
             Map.entry("discard-messages", Set.of("type", "limit", "group", "search", "interrupt")),

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.processhub.MessagePause;
 import io.processhub.MessagePostponedException;
@@ -81,17 +82,20 @@ public final class MessagePauses {
         this.limits = limits;
     }
 
-    /** Describe the first pauses of the last read, without blocking. */
+    /**
+     * Describe the first pauses of the last read and count the rest, without blocking.
+     */
     public List<String> describe(int limit) {
         Instant now = this.clock.instant();
-        return known().list()
+        List<String> all = known().list()
             .stream()
             .filter((pause) -> pause.until() == null || pause.until().isAfter(now))
             .sorted(Comparator.comparing((pause) -> pause.messages().group() != null))
-            .limit(limit)
             .map((pause) -> "The messages of " + pause.messages() + " are paused by " + pause.by()
                     + ((pause.until() != null) ? " until " + pause.until() : "") + ".")
             .toList();
+        String rest = "Further pauses that are not listed here: " + (all.size() - limit) + ".";
+        return (all.size() > limit) ? Stream.concat(all.stream().limit(limit), Stream.of(rest)).toList() : all;
     }
 
     /** Return the result of the last read, without blocking. */
