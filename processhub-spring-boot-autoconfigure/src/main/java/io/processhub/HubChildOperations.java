@@ -163,7 +163,8 @@ public interface HubChildOperations {
      * due. After the commit, the thread's operations on that child wait for the stop.
      * <p>
      * A stop waits for the caller's committed messages to the children. If one is still
-     * due after 10 seconds, the future fails, and no child is stopped.
+     * due after 10 seconds, the future fails, and no child is stopped. If the database is
+     * down, each child has a {@link ChildError.NotStored}.
      * <p>
      * With the {@code jdbc} store, no instance of a child can commit its {@link State},
      * or SQL in a transaction with it, after the stop is acknowledged. With a custom

@@ -104,12 +104,7 @@ final class EventQueue implements AutoCloseable {
     @Override
     public void close() {
         this.executor.shutdown();
-        try {
-            var _ = this.executor.awaitTermination(LAST_EVENTS_SECONDS, TimeUnit.SECONDS);
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.runUntilInterrupted(() -> this.executor.awaitTermination(LAST_EVENTS_SECONDS, TimeUnit.SECONDS));
         long missed = this.executor.shutdownNow().size() + this.dropped.getAndSet(0);
         if (missed > 0) {
             log.warn("The {} have missed {} events because they were too slow before the shutdown.", this.name, missed);

@@ -126,7 +126,10 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
         Duration timeout = Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT);
         return this.hub.remove("delete", List.of(key), timeout,
                 () -> call(key, DELETE, new Object[0], timeout, null).thenAccept((_) -> {
-                }));
+                }),
+                (reason) -> CompletableFuture
+                    .failedFuture(new ChildCallException(key, ChildCallException.Reason.OVERLOADED,
+                            "child '" + key + "': the entity was not deleted. " + reason, null, true, false)));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Polling;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +29,8 @@ record ChildLookups(String hubId, MemberContext member, Hub.Registry known) impl
     /** Wait for a registry that is being loaded, and throw if there is none. */
     private Hub.Registry loaded() {
         HubView view = this.member.view();
-        try {
-            Polling.await(() -> view.isLoaded() || !this.member.gate().isOpen(), TIMEOUT);
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
+        Threads
+            .runUntilInterrupted(() -> Polling.await(() -> view.isLoaded() || !this.member.gate().isOpen(), TIMEOUT));
         if (view.isLoaded()) {
             return this.known;
         }

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -244,9 +245,14 @@ public final class LocalHub implements Hub {
         return new OperationOrder(this.hubId);
     }
 
+    /**
+     * Stop or delete children once the caller's messages to them have been handled.
+     * @param rejection creates the result from the reason if the database is unavailable
+     */
     <T> CompletableFuture<T> remove(String verb, List<ChildKey> keys, Duration timeout,
-            Supplier<CompletableFuture<T>> work) {
-        return order().remove(verb, keys, timeout, this.run.hosting().sender().delivered(keys, timeout), work);
+            Supplier<CompletableFuture<T>> work, Function<String, CompletableFuture<T>> rejection) {
+        CompletableFuture<Optional<String>> delivered = this.run.hosting().sender().delivered(keys, timeout);
+        return order().remove(verb, keys, timeout, delivered, () -> delivered.join().map(rejection).orElseGet(work));
     }
 
     /** Set the lifecycle that starts and stops this hub and its sources. */
@@ -303,7 +309,10 @@ public final class LocalHub implements Hub {
     public CompletableFuture<StopResult> stop(List<ChildKey> keys) {
         EntityRequests requests = this.run.hosting().entityRequests();
         requests.locator().gate().requireChanges();
-        return guard(remove("stop", keys, Requests.TIMEOUT, () -> requests.stop(keys)), keys::contains, "stop()");
+        CompletableFuture<StopResult> result = remove("stop", keys, Requests.TIMEOUT, () -> requests.stop(keys),
+                (reason) -> CompletableFuture.completedFuture(new StopResult(Map.of(),
+                        keys.stream().<ChildError>map((key) -> new ChildError.NotStored(key, reason)).toList())));
+        return guard(result, keys::contains, "stop()");
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.processhub.internal.monitor.BusyChildren;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
 import io.processhub.internal.protocol.LazyCollections;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
@@ -438,14 +439,11 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildre
      */
     public synchronized List<MailboxWork> closeAfterFirstCall(Duration timeout) {
         long end = Time.after(timeout);
-        try {
+        Threads.runUntilInterrupted(() -> {
             while (!this.called && !this.closed && end - Time.nanos() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, end - Time.nanos());
             }
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
+        });
         return drain(null);
     }
 

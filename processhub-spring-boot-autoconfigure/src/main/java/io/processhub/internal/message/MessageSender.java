@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -43,9 +45,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds messages to the current call or transaction, within the backlog limit.
  * Thread-safe.
+ *
+ * @param sendingThreads the threads that have sent a message outside a unit
  */
 public record MessageSender(String hubId, MessageCommits commits, BacklogLimit backlogLimit, StateSettings settings,
-        ValueJson json, ChildObserver observer, Cluster cluster) {
+        ValueJson json, ChildObserver observer, Cluster cluster, Set<Thread> sendingThreads) {
 
     /**
      * Outside a child, each thread is a sender, so that its messages keep their order. A
@@ -61,7 +65,9 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
         EventLoops.warnIfBlocked(ProcessHubOperations.class, "send");
         MessageStore store = this.commits.requireDatabase().messages();
         String sender = currentSender(message.group());
-        UnitOfWork.sentOnThisThread();
+        if (UnitOfWork.current() == null) {
+            this.sendingThreads.add(Thread.currentThread());
+        }
         StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
                 store::slotOf)
             .encode(message, sender, this.settings.entities().clock().instant(), (call) -> context(call, sender));
@@ -83,14 +89,17 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
 
     /**
      * Return a future that completes when other children have no due message from the
-     * current sender, and fails if one remains after the timeout.
+     * current sender, and fails if one remains after the timeout. Its value is the reason
+     * if the database cannot be queried.
      */
-    public CompletableFuture<Void> delivered(List<ChildKey> children, Duration timeout) {
+    public CompletableFuture<Optional<String>> delivered(List<ChildKey> children, Duration timeout) {
         TransactionalStore database = this.settings.store().database();
         List<ChildKey> others = children.stream().filter((key) -> !key.equals(ChildIdentity.currentKey())).toList();
+        // A child's earlier calls have run on other threads.
+        boolean mayHaveSent = UnitOfWork.current() != null || this.sendingThreads.contains(Thread.currentThread());
         // An operator is not the sender, although the request's pooled thread may be.
-        if (database == null || others.isEmpty() || Requester.current().isPresent() || !UnitOfWork.mayHaveSent()) {
-            return CompletableFuture.allOf();
+        if (database == null || others.isEmpty() || Requester.current().isPresent() || !mayHaveSent) {
+            return CompletableFuture.completedFuture(Optional.empty());
         }
         // The messages of a pipelined call are invisible until it has committed.
         UnitOfWork.requireCommitted();
@@ -101,26 +110,32 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
             // Usually none is due. The removal then stays on the caller's thread, with
             // its context and its deadlock detection.
             if (due.get() == null) {
-                return CompletableFuture.allOf();
+                return CompletableFuture.completedFuture(Optional.empty());
             }
         }
         catch (NotStoredException ex) {
             // The caller may only have been interrupted. The poll reports an outage.
         }
-        return CompletableFuture.runAsync(() -> awaitNone(due, timeout), Threads.virtual("processhub-order")::start);
+        return CompletableFuture.supplyAsync(() -> awaitNone(due, timeout), Threads.virtual("processhub-order")::start);
     }
 
-    private static void awaitNone(Supplier<@Nullable String> messages, Duration timeout) {
+    private static Optional<String> awaitNone(Supplier<@Nullable String> messages, Duration timeout) {
         long end = Time.after(timeout);
         int polls = 0;
-        for (String id = messages.get(); id != null; id = messages.get()) {
-            if (Time.hasPassed(end)) {
-                throw new ProcessHubException(
-                        "The child was not stopped or deleted, because the caller's earlier message " + id
-                                + " to it has not been handled within " + timeout.toMillis()
-                                + " ms. Retry later, or cancel or discard the message.");
+        try {
+            for (String id = messages.get(); id != null; id = messages.get()) {
+                if (Time.hasPassed(end)) {
+                    throw new ProcessHubException(
+                            "The child was not stopped or deleted, because the caller's earlier message " + id
+                                    + " to it has not been handled within " + timeout.toMillis()
+                                    + " ms. Retry later, or cancel or discard the message.");
+                }
+                LockSupport.parkNanos(POLLS.delay(++polls).toNanos());
             }
-            LockSupport.parkNanos(POLLS.delay(++polls).toNanos());
+            return Optional.empty();
+        }
+        catch (NotStoredException ex) {
+            return Optional.of(String.valueOf(ex.getMessage()));
         }
     }
 

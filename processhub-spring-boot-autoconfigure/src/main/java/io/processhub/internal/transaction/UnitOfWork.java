@@ -53,9 +53,6 @@ public class UnitOfWork {
      */
     private static final ThreadLocal<@Nullable Long> LAST_COMMIT = new ThreadLocal<>();
 
-    /** Whether each thread has ever sent a message. It stays on the thread too. */
-    private static final ThreadLocal<@Nullable Boolean> HAS_SENT = new ThreadLocal<>();
-
     private static final int MAX_MESSAGES = 10_000;
 
     private final StateBinding child;
@@ -140,18 +137,6 @@ public class UnitOfWork {
         Supplier<StateBinding> main = (unit == null) ? TransactionBindings.current().mainThreadOf : null;
         return (unit != null) ? unit.child
                 : (main != null && main.get() instanceof TransactionalState state) ? state : null;
-    }
-
-    public static void sentOnThisThread() {
-        HAS_SENT.set(true);
-    }
-
-    /**
-     * Return whether the current sender may have sent a message. A child's earlier calls
-     * have run on other threads.
-     */
-    public static boolean mayHaveSent() {
-        return HAS_SENT.get() != null || current() != null;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.processhub.internal.store;
 
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +17,8 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.PlainApplication;
+import io.processhub.HubMessage;
+import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.test.FreePorts;
 import io.processhub.support.LongRun;
@@ -140,6 +143,43 @@ class DurableChildrenClusterTest {
         again.stop();
         assertThat(output).contains("1 of 1 registry commands were rejected: The processhub.durability database")
             .doesNotContain("ERROR");
+    }
+
+    @Test
+    void outageRejectsTheStopOfAThreadThatHasSentAMessage(@TempDir Path directory) throws SQLException {
+        Server server = server(directory, FreePorts.first(1));
+        ConfigurableApplicationContext member = this.applications.start(List.of(Application.class, Reminded.class),
+                withTwoChildren("test.database=jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/./children",
+                        "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always"));
+        ProcessHubTemplate hub = member.getBean(ProcessHubTemplate.class);
+        hub.startAll(children(2)).join().orThrow();
+        hub.send(HubMessage.toChild(Reminder.class, "later", Reminder::remind).after(Duration.ofDays(1)));
+        awaitRegistryLoaded(member.getBean("processHubHazelcastInstance", HazelcastInstance.class));
+
+        server.stop();
+        assertThat(hub.stopAll(List.of("c-0", "c-1")).join().errors()).hasSize(2)
+            .hasOnlyElementsOfType(ChildError.NotStored.class);
+        assertThat(hub.find("c-1")).isPresent();
+
+        Server again = server(directory, server.getPort());
+        await().until(() -> hub.stop("c-1").join().isOk());
+        this.applications.close();
+        again.stop();
+    }
+
+    interface Reminder {
+
+        void remind();
+
+    }
+
+    @HubProcess("reminded")
+    static class Reminded implements Reminder {
+
+        @Override
+        public void remind() {
+        }
+
     }
 
     /**
