@@ -102,7 +102,7 @@ public final class Incidents {
         return ends;
     }
 
-    /** End the pauses that apply only to these monitors, whoever has set them. */
+    /** End all pauses that apply only to these monitors. */
     public void endSnoozes(List<String> monitors) {
         Set<String> groups = monitors.stream().map(Incidents::idOf).collect(Collectors.toSet());
         pauses().map(MessagePause::messages)
