@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.cloud.netflix.eureka.server.EnableEurekaServer;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -69,6 +70,8 @@ class EurekaTest {
         return start(Server.class,
                 Stream.of("server.port=0", "processhub.enabled=false", "eureka.client.register-with-eureka=false",
                         "eureka.client.fetch-registry=false", "eureka.server.use-read-only-response-cache=false",
+                        // A concurrent registration can leave a stale list in the cache.
+                        "eureka.server.response-cache-auto-expiration-in-seconds=1",
                         "eureka.server.wait-time-in-ms-when-sync-empty=0"));
     }
 
@@ -113,6 +116,8 @@ class EurekaTest {
             assertThat(TWICE).isEmpty();
             Map<String, String> owners = owners(hubs.getFirst());
 
+            members.forEach((member) -> await().untilAsserted(
+                    () -> assertThat(member.getBean(DiscoveryClient.class).getInstances(SERVICE)).hasSize(MEMBERS)));
             members.stream()
                 .map((member) -> member.getBean(Caller.class))
                 .forEach((caller) -> await().ignoreExceptions()
