@@ -64,6 +64,11 @@ class DashboardStoredDataTest {
         assertThat(this.page.problems()).noneMatch((problem) -> problem.contains("Runtime.exceptionThrown"));
     }
 
+    @AfterEach
+    void resumeAllMessages() {
+        this.shop.hub().messagePauses().forEach((pause) -> this.shop.hub().resumeMessages(pause.messages()));
+    }
+
     @AfterAll
     void stop() {
         if (this.browser != null) {
@@ -156,32 +161,23 @@ class DashboardStoredDataTest {
     @Test
     void pauseBeyondTheListedOnesIsMarkedFoundAndResumed() {
         ProcessHubTemplate hub = this.shop.hub();
-        List<MessageSelector> groups = IntStream.range(0, 1010)
-            .mapToObj((i) -> MessageSelector.ofGroup("g" + i))
-            .toList();
-        groups.forEach(hub::pauseMessages);
-        try {
-            String group = hub.messagePauses().getLast().messages().group();
-            hub.send(HubMessage.toEntity(Wallet.class, "tenant", (wallet) -> wallet.deposit(1, "resumed"))
-                .inGroup(group));
-            open("overview");
-            this.page.awaitText("#attention", "not listed here: 1007");
-            open("messages?state=pending");
-            this.page.awaitText("#pauses", "enter it in the Group filter");
-            this.page.awaitText("#groups .pill", "Paused");
-            assertThat(this.page.text("#groups button")).isEqualTo("Resume");
+        IntStream.range(0, 1010).forEach((i) -> hub.pauseMessages(MessageSelector.ofGroup("g" + i)));
+        String group = hub.messagePauses().getLast().messages().group();
+        hub.send(HubMessage.toEntity(Wallet.class, "tenant", (wallet) -> wallet.deposit(1, "resumed")).inGroup(group));
+        open("overview");
+        this.page.awaitText("#attention", "not listed here: 1007");
+        open("messages?state=pending");
+        this.page.awaitText("#pauses", "enter it in the Group filter");
+        this.page.awaitText("#groups .pill", "Paused");
+        assertThat(this.page.text("#groups button")).isEqualTo("Resume");
 
-            this.page.activate(group);
-            this.page.awaitCount("#pauses tbody tr", 1);
-            assertThat(this.page.text(".title button")).isEqualTo("Resume");
-            this.page.activate("Resume messages of group " + group);
-            this.page.awaitText("#toast", "Ended 1 pause");
-            this.page.awaitText("#messages", "No messages on this page");
-            assertThat(hub.messagePauses()).hasSize(1009);
-        }
-        finally {
-            groups.forEach(hub::resumeMessages);
-        }
+        this.page.activate(group);
+        this.page.awaitCount("#pauses tbody tr", 1);
+        assertThat(this.page.text(".title button")).isEqualTo("Resume");
+        this.page.activate("Resume messages of group " + group);
+        this.page.awaitText("#toast", "Ended 1 pause");
+        this.page.awaitText("#messages", "No messages on this page");
+        assertThat(hub.messagePauses()).hasSize(1009);
     }
 
     @Test
