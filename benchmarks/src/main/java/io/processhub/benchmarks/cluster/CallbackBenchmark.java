@@ -21,14 +21,9 @@ import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubOperations;
 import io.processhub.State;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.benchmarks.Options;
 import io.processhub.benchmarks.report.Report;
-import io.processhub.internal.test.FreePorts;
 
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -52,13 +47,7 @@ public final class CallbackBenchmark {
     public static void measure(Options options, Report report) throws IOException, InterruptedException {
         report.begin("callbacks");
         try (Postgres database = new Postgres();
-                ConfigurableApplicationContext context = SpringApplication.run(Member.class,
-                        "--spring.application.name=callbacks", "--spring.main.web-application-type=none",
-                        "--benchmark.database=" + database.url(), "--processhub.preset=database",
-                        "--processhub.durability.initialize-schema=always",
-                        "--processhub.cluster.bind-address=127.0.0.1",
-                        "--processhub.cluster.port=" + FreePorts.first(20), "--spring.main.banner-mode=off",
-                        "--logging.level.root=warn")) {
+                ConfigurableApplicationContext context = SingleMember.start(database, Beans.class)) {
             context.getBean(JdbcTemplate.class).execute("create table event (number bigint)");
             List<String> types = new ArrayList<>(List.of("queue", "self"));
             for (int children : options.numbers("children")) {
@@ -161,25 +150,12 @@ public final class CallbackBenchmark {
 
     }
 
-    @ImportAutoConfiguration(ProcessHubAutoConfiguration.class)
     @Import({ Store.class, Queued.class, Called.class })
-    static class Member {
-
-        @Bean
-        HikariDataSource database(@Value("${benchmark.database}") String url) {
-            HikariDataSource pool = new HikariDataSource();
-            pool.setJdbcUrl(url);
-            return pool;
-        }
+    static class Beans {
 
         @Bean
         JdbcTemplate jdbc(HikariDataSource database) {
             return new JdbcTemplate(database);
-        }
-
-        @Bean
-        JdbcTransactionManager transactionManager(HikariDataSource database) {
-            return new JdbcTransactionManager(database);
         }
 
         @Bean

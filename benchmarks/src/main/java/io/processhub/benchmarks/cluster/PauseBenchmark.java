@@ -8,24 +8,15 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
-import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubOperations;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.benchmarks.Options;
 import io.processhub.benchmarks.report.Cpu;
 import io.processhub.benchmarks.report.Report;
-import io.processhub.internal.test.FreePorts;
 
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Import;
-import org.springframework.jdbc.support.JdbcTransactionManager;
 
 /**
  * Pauses one group per tenant, delivers another tenant's messages under the same limit
@@ -44,14 +35,8 @@ public final class PauseBenchmark {
 
     public static void measure(Options options, Report report) throws IOException {
         try (Postgres database = new Postgres();
-                ConfigurableApplicationContext context = SpringApplication.run(Member.class,
-                        "--spring.application.name=pauses", "--spring.main.web-application-type=none",
-                        "--benchmark.database=" + database.url(), "--processhub.preset=database",
-                        "--processhub.durability.initialize-schema=always",
-                        "--processhub.messages.receivers.mailer.max-concurrent=8",
-                        "--processhub.cluster.bind-address=127.0.0.1",
-                        "--processhub.cluster.port=" + FreePorts.first(20), "--spring.main.banner-mode=off",
-                        "--logging.level.root=warn")) {
+                ConfigurableApplicationContext context = SingleMember.start(database, MailerEntity.class,
+                        "processhub.messages.receivers.mailer.max-concurrent=8")) {
             ProcessHubOperations hub = context.getBean(ProcessHubOperations.class);
             List<Integer> sizes = options.numbers("groups");
             for (int run = -options.number("warmups"); run < options.number("runs"); run++) {
@@ -115,24 +100,6 @@ public final class PauseBenchmark {
         @Override
         public void mail() {
             delivered.release();
-        }
-
-    }
-
-    @ImportAutoConfiguration(ProcessHubAutoConfiguration.class)
-    @Import(MailerEntity.class)
-    static class Member {
-
-        @Bean
-        HikariDataSource database(@Value("${benchmark.database}") String url) {
-            HikariDataSource pool = new HikariDataSource();
-            pool.setJdbcUrl(url);
-            return pool;
-        }
-
-        @Bean
-        JdbcTransactionManager transactionManager(HikariDataSource database) {
-            return new JdbcTransactionManager(database);
         }
 
     }
