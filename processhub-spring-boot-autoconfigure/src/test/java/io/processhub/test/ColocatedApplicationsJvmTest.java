@@ -31,7 +31,7 @@ class ColocatedApplicationsJvmTest {
     private TestJvm start(Class<?> application, String... settings) throws IOException {
         return TestJvm.of(application)
             .options("--sun-misc-unsafe-memory-access=allow")
-            .start(TestCluster.merge(List.of("processhub.cluster.port=" + this.port,
+            .start(TestCluster.merge(List.of("processhub.cluster.port=" + this.port, "processhub.durability.store=none",
                     "spring.main.web-application-type=none", "spring.main.banner-mode=off"), settings));
     }
 

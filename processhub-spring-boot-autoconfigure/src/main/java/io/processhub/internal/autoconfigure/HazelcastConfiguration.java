@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 
 import javax.sql.DataSource;
 
@@ -104,10 +103,6 @@ public class HazelcastConfiguration {
                     .ifPresent((database) -> config
                         .setClusterName(config.getClusterName() + "/" + database.ownership().databaseId()));
             }
-            if (DisposableDatabase.of(environment) == DisposableDatabase.EMBEDDED && !TestRows.isIsolated(beans)) {
-                // Another instance would have a database of its own.
-                config.setClusterName(config.getClusterName() + "/" + UUID.randomUUID());
-            }
             complete(config, maps, properties);
             if (isVerboseLoggingEnabled(environment)) {
                 HazelcastConfigs.tellAll(config);
@@ -153,7 +148,8 @@ public class HazelcastConfiguration {
             ListableBeanFactory beans, ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host,
             DatabaseMembership membership) {
         return new JoinConfigurer(properties.cluster(), () -> ApplicationName.of(environment, beans), directory, host,
-                membership);
+                membership,
+                DisposableDatabase.of(environment) == DisposableDatabase.EMBEDDED && !TestRows.isIsolated(beans));
     }
 
     @Bean

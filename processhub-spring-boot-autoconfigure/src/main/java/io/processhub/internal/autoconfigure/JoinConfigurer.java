@@ -3,6 +3,7 @@ package io.processhub.internal.autoconfigure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -31,9 +32,12 @@ import org.springframework.util.StringUtils;
 /**
  * Determines where a member that ProcessHub starts listens, and how it finds the other
  * members.
+ *
+ * @param embedded whether the hub's data is in a database that only this JVM can reach
  */
 record JoinConfigurer(ClusterProperties properties, Supplier<String> applicationName,
-        ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host, DatabaseMembership membership) {
+        ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host, DatabaseMembership membership,
+        boolean embedded) {
 
     /** The bind address that lets Spring Cloud choose a network interface. */
     static final String FIRST_NON_LOOPBACK = "first-non-loopback";
@@ -65,12 +69,20 @@ record JoinConfigurer(ClusterProperties properties, Supplier<String> application
         addressCheck.accept(address);
         Config config = HazelcastConfigs.of(settings);
         advertise(config);
+        if (this.embedded) {
+            // Another instance would have a database of its own.
+            config.setClusterName(config.getClusterName() + "/" + UUID.randomUUID());
+            log.info("The hub stores its data in the embedded database, so no other instance can join it."
+                    + " To form a cluster in memory, set processhub.durability.store=none.");
+        }
+        else if (mode == Mode.AUTO && !settings.hasUsualPort()) {
+            log.info(
+                    "Searching for members only on ports {} to {} of {}. A member on another port is not found and"
+                            + " runs the same children. Use the same processhub.cluster.port for all members.",
+                    settings.port(), settings.port() + settings.portCount() - 1, settings.bindAddress());
+        }
         return switch (mode) {
-            case AUTO -> {
-                logPortRange(settings);
-                yield config;
-            }
-            case SINGLE, TCP -> config;
+            case AUTO, SINGLE, TCP -> config;
             // The directory itself waits for members that start at the same time.
             case DATABASE -> Optional.ofNullable(databaseDirectory())
                 .map((found) -> discover(found, config, address))
@@ -100,8 +112,8 @@ record JoinConfigurer(ClusterProperties properties, Supplier<String> application
     /** Return the configured mode, with {@code auto} resolved where possible. */
     private Mode mode() {
         ClusterProperties.Join join = this.properties.join();
-        if (join.mode() != Mode.AUTO) {
-            return join.mode();
+        if (this.embedded || join.mode() != Mode.AUTO) {
+            return this.embedded ? Mode.SINGLE : join.mode();
         }
         if (!join.members().isEmpty()) {
             return Mode.TCP;
@@ -121,16 +133,6 @@ record JoinConfigurer(ClusterProperties properties, Supplier<String> application
             case DISCOVERY_CLIENT, DATABASE -> HazelcastSettings.Join.DIRECTORY;
             case KUBERNETES -> HazelcastSettings.Join.KUBERNETES;
         };
-    }
-
-    /** Log the port range, because a member outside that range is never found. */
-    private static void logPortRange(HazelcastSettings settings) {
-        if (!settings.hasUsualPort()) {
-            log.info(
-                    "Searching for members only on ports {} to {} of {}. A member on another port is not found and"
-                            + " runs the same children. Use the same processhub.cluster.port for all members.",
-                    settings.port(), settings.port() + settings.portCount() - 1, settings.bindAddress());
-        }
     }
 
     private Config discover(Config config, String address) {

@@ -31,6 +31,7 @@ import io.processhub.support.TestJvm;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -47,6 +48,8 @@ import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.context.TestConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -108,8 +111,9 @@ class DevelopmentSetupsClusterTest {
     }
 
     @Tag("extended")
+    @ExtendWith(OutputCaptureExtension.class)
     @Test
-    void instancesOnEmbeddedDatabasesUseThemAndStayApart() {
+    void instancesOnEmbeddedDatabasesUseThemAndStayApart(CapturedOutput output) {
         String port = "processhub.cluster.port=" + FixedPlacement.ports();
         try (ConfigurableApplicationContext first = develop(new SpringApplicationBuilder(Application.class), port);
                 ConfigurableApplicationContext second = develop(new SpringApplicationBuilder(Application.class),
@@ -118,6 +122,7 @@ class DevelopmentSetupsClusterTest {
             assertTransactionsAndMessagesWork(second);
 
             assertThat(second.getBean(ProcessHubTemplate.class).members()).hasSize(1);
+            assertThat(output).contains("no other instance can join").doesNotContain("Searching for members");
         }
     }
 

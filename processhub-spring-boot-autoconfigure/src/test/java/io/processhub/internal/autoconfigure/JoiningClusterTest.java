@@ -180,7 +180,7 @@ class JoiningClusterTest {
             .bindOrCreate("processhub.cluster", ClusterProperties.class);
         StaticListableBeanFactory factory = new StaticListableBeanFactory(this.beans);
         return new JoinConfigurer(properties, () -> "feeds", factory.getBeanProvider(MemberDirectory.class),
-                factory.getBeanProvider(HostAddress.class), DatabaseMembership.NONE);
+                factory.getBeanProvider(HostAddress.class), DatabaseMembership.NONE, false);
     }
 
     /** An empty directory that may claim to list this application. */
