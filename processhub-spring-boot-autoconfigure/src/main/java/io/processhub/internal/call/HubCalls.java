@@ -34,6 +34,7 @@ import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.mailbox.OutgoingCall;
 import io.processhub.internal.protocol.CallMessage;
+import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.time.Time;
@@ -204,10 +205,12 @@ public final class HubCalls implements ChildClient.Caller {
      * Handle calls that could not be delivered as if the target had returned them, so
      * that they are retried.
      */
-    public void undelivered(CallMessage.Calls calls) {
-        repliesFor(calls.batch()).returned(calls.key(), calls.batch(),
-                calls.calls().stream().map(CallMessage.Call::number).toList(), null,
-                "the hub is no longer running on the child's previous member");
+    public void undelivered(Message message) {
+        if (message instanceof CallMessage.Calls calls) {
+            repliesFor(calls.batch()).returned(calls.key(), calls.batch(),
+                    calls.calls().stream().map(CallMessage.Call::number).toList(), null,
+                    "the hub is no longer running on the child's previous member");
+        }
     }
 
     /** Handle a call message from another member. */

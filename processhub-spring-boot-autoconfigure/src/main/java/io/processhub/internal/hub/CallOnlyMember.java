@@ -82,9 +82,7 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hos
 
     @Override
     public void undelivered(Message message) {
-        if (message instanceof CallMessage.Calls undelivered) {
-            this.calling.calls().undelivered(undelivered);
-        }
+        this.calling.calls().undelivered(message);
     }
 
     @Override

@@ -62,9 +62,7 @@ record ClusterEventDispatcher(HubView view, OperatorCommandRouter operatorComman
 
     @Override
     public void undelivered(Message message) {
-        if (message instanceof CallMessage.Calls undelivered) {
-            this.calling.calls().undelivered(undelivered);
-        }
+        this.calling.calls().undelivered(message);
     }
 
     @Override
