@@ -86,7 +86,7 @@ final class ArbiterLease {
      */
     boolean isValid(long number, Instant now) {
         boolean normal = now.isBefore(this.end) || (number > this.lastRead && now.isBefore(this.endOfLater));
-        return normal && (!isShort(number) || now.isBefore(this.shortEnd));
+        return normal && (!isShort(number) || isWithinShortTimeout(now));
     }
 
     /** Return whether this member could vote under a record that is written now. */
@@ -104,6 +104,10 @@ final class ArbiterLease {
     Instant end(long number) {
         Instant normal = (number > this.lastRead && this.endOfLater.isAfter(this.end)) ? this.endOfLater : this.end;
         return (isShort(number) && this.shortEnd.isBefore(normal)) ? this.shortEnd : normal;
+    }
+
+    private boolean isWithinShortTimeout(Instant now) {
+        return now.isBefore(this.shortEnd);
     }
 
     /**

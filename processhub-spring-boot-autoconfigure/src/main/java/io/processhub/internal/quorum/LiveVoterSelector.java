@@ -339,9 +339,13 @@ final class LiveVoterSelector {
             .stream()
             .anyMatch((voter) -> !isLeaving(voter.getKey()) && (voter.getKey().equals(this.member.self())
                     || this.lease.hasConfirmed(voter.getKey(), voter.getValue())));
-        if (known && chosen.keySet().stream().anyMatch(this::isLeaving) && this.beforeRemoval.haveAllResponded()) {
+        if (known && chosen.keySet().stream().anyMatch(this::isLeaving) && mayRemove()) {
             chosen.keySet().removeIf(this::isLeaving);
         }
+    }
+
+    private boolean mayRemove() {
+        return this.beforeRemoval.haveAllResponded();
     }
 
     boolean isPreparingRemoval() {

@@ -125,7 +125,11 @@ public final class HostedRange {
         this.entities = entities;
         this.coordinator = coordinator;
         this.claimEpoch = epoch();
-        this.nextEpoch = Math.max(epoch() + 1, (previous != null) ? previous.nextEpoch : 0);
+        this.nextEpoch = Math.max(epoch() + 1, (previous != null) ? previous.unusedEpoch() : 0);
+    }
+
+    private long unusedEpoch() {
+        return this.nextEpoch;
     }
 
     private ChildKey key() {

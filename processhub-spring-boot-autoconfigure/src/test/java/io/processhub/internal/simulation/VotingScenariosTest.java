@@ -1,5 +1,6 @@
 package io.processhub.internal.simulation;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -29,6 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -263,6 +267,23 @@ class VotingScenariosTest {
 
     static Stream<Mutant> mutantsForScenarios() {
         return Arrays.stream(Mutant.values()).filter((mutant) -> mutant.scenario() != null);
+    }
+
+    /** A refactoring may remove a method that only a long test mutates. */
+    @Test
+    void everyMutantFindsItsMethods() throws IOException {
+        Resource[] classes = new PathMatchingResourcePatternResolver()
+            .getResources("classpath*:io/processhub/internal/**/*.class");
+        assertThat(Mutant.values()).allSatisfy((mutant) -> {
+            MutantLoader loader = new MutantLoader(mutant);
+            for (Resource type : classes) {
+                if ((mutant.type() + ".class").equals(type.getFilename())) {
+                    loader.change("." + mutant.type(), type.getContentAsByteArray());
+                }
+            }
+            assertThat(loader.changed()).as("methods changed by %s", mutant)
+                .isGreaterThanOrEqualTo(mutant.methods().size());
+        });
     }
 
     @Test
