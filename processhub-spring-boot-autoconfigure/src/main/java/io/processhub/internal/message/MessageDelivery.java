@@ -1,10 +1,8 @@
 package io.processhub.internal.message;
 
 import java.time.InstantSource;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.WeakHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -105,8 +103,7 @@ public final class MessageDelivery {
     }
 
     public MessageSender createSender(String hubId, ValueJson json, ChildObserver observer) {
-        return new MessageSender(hubId, this.commits, this.backlogLimit, this.settings, json, observer, this.cluster,
-                Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>())));
+        return new MessageSender(hubId, this.commits, this.backlogLimit, this.settings, json, observer, this.cluster);
     }
 
     public MessageLimits limits() {

@@ -1,6 +1,7 @@
 package io.processhub.internal.message;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
@@ -45,11 +47,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds messages to the current call or transaction, within the backlog limit.
  * Thread-safe.
- *
- * @param sendingThreads the threads that have sent a message outside a unit
  */
 public record MessageSender(String hubId, MessageCommits commits, BacklogLimit backlogLimit, StateSettings settings,
-        ValueJson json, ChildObserver observer, Cluster cluster, Set<Thread> sendingThreads) {
+        ValueJson json, ChildObserver observer, Cluster cluster) {
 
     /**
      * Outside a child, each thread is a sender, so that its messages keep their order. A
@@ -58,6 +58,10 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
      */
     private static final String THREAD_PREFIX = "@caller/" + UUID.randomUUID() + "/";
 
+    /** The hubs to which each thread has sent. Their clusters outlast a restart. */
+    private static final ThreadLocal<Set<Cluster>> SENT_TO = ThreadLocal
+        .withInitial(() -> Collections.newSetFromMap(new WeakHashMap<>()));
+
     private static final Backoff POLLS = new Backoff(Duration.ofMillis(10), 1.5, Duration.ofMillis(500));
 
     /** Send a message, and return its ID. */
@@ -65,9 +69,7 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
         EventLoops.warnIfBlocked(ProcessHubOperations.class, "send");
         MessageStore store = this.commits.requireDatabase().messages();
         String sender = currentSender(message.group());
-        if (UnitOfWork.current() == null) {
-            this.sendingThreads.add(Thread.currentThread());
-        }
+        SENT_TO.get().add(this.cluster);
         StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
                 store::slotOf)
             .encode(message, sender, this.settings.entities().clock().instant(), (call) -> context(call, sender));
@@ -95,15 +97,15 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
     public CompletableFuture<Optional<String>> delivered(List<ChildKey> children, Duration timeout) {
         TransactionalStore database = this.settings.store().database();
         List<ChildKey> others = children.stream().filter((key) -> !key.equals(ChildIdentity.currentKey())).toList();
-        // A child's earlier calls have run on other threads.
-        boolean mayHaveSent = UnitOfWork.current() != null || this.sendingThreads.contains(Thread.currentThread());
+        String sender = currentSender(null);
+        // A child may have sent messages on any of its threads, and in earlier runs.
+        boolean mayHaveSent = !sender.startsWith(THREAD_PREFIX) || SENT_TO.get().contains(this.cluster);
         // An operator is not the sender, although the request's pooled thread may be.
         if (database == null || others.isEmpty() || Requester.current().isPresent() || !mayHaveSent) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         // The messages of a pipelined call are invisible until it has committed.
         UnitOfWork.requireCommitted();
-        String sender = currentSender(null);
         long now = this.settings.entities().clock().millis();
         Supplier<@Nullable String> due = () -> database.messages().findFrom(sender, others, now);
         try {
@@ -128,7 +130,7 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
                     throw new ProcessHubException(
                             "The child was not stopped or deleted, because the caller's earlier message " + id
                                     + " to it has not been handled within " + timeout.toMillis()
-                                    + " ms. Retry later, or cancel or discard the message.");
+                                    + " ms. Check whether it is paused, retry later, or cancel or discard it.");
                 }
                 LockSupport.parkNanos(POLLS.delay(++polls).toNanos());
             }

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -75,16 +76,17 @@ public record OperationOrder(String hubId) {
 
     /**
      * Stop or delete children, after the commit of any writing transaction.
-     * @param delivered completes when the caller's committed messages have been handled
+     * @param delivered completes when the caller's committed messages have been handled,
+     * or with the reason why that is unknown
      */
     public <T> CompletableFuture<T> remove(String verb, List<ChildKey> children, Duration timeout,
-            CompletableFuture<?> delivered, Supplier<CompletableFuture<T>> work) {
+            CompletableFuture<Optional<String>> delivered, Supplier<CompletableFuture<T>> work) {
         Operation removal = new Operation(() -> verb + " " + children, deferring(false));
         children.forEach((child) -> removal.follow(child, Kind.MESSAGE, Kind.START, Kind.REMOVAL, Kind.HELD_REMOVAL));
-        if (delivered.state() == Future.State.SUCCESS) {
+        if (delivered.state() == Future.State.SUCCESS && delivered.resultNow().isEmpty()) {
             return removal.submit(lines(Kind.REMOVAL, children), timeout, work);
         }
-        removal.earlier.add(delivered);
+        removal.earlier.add(delivered.thenAccept((outage) -> outage.ifPresent(removal::logFailure)));
         return removal.submit(lines(Kind.HELD_REMOVAL, children), timeout, work);
     }
 
@@ -287,10 +289,14 @@ public record OperationOrder(String hubId) {
             Throwable cause = (failure instanceof CompletionException)
                     ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
             if (!(cause instanceof CancellationException) && !this.isMessage) {
-                // The caller may ignore the future.
-                log.warn("Hub {}: Failed to {}: {}", hubId(), this.action.get(), FailureText.withRoot(cause));
+                logFailure(FailureText.withRoot(cause));
             }
             return result.completeExceptionally(cause);
+        }
+
+        /** The caller may ignore the future. */
+        void logFailure(String reason) {
+            log.warn("Hub {}: Failed to {}: {}", hubId(), this.action.get(), reason);
         }
 
         private void enter(List<Line> lines) {

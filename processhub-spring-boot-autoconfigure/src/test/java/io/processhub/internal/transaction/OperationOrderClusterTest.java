@@ -24,6 +24,7 @@ import io.processhub.Handover;
 import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.MessageSelector;
+import io.processhub.ProcessHubOperations;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartResult;
 import io.processhub.internal.erasure.FinalSearch;
@@ -181,14 +182,61 @@ class OperationOrderClusterTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = { "none", "transaction", "state", "call" })
+    void deletionByRunFollowsAnyMessageOfItsChild(String style) throws Refused {
+        Handle account = accountWith(1);
+        CompletableFuture<Boolean> called = new CompletableFuture<>();
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        HubMessage message = account.message((a) -> {
+            failure.join();
+            a.add(2);
+        });
+        Handle sender = cluster.start("running", script((a) -> {
+            switch (style) {
+                case "none" -> a.hub().send(message);
+                case "transaction" -> a.repository().required(() -> a.hub().send(message));
+                case "state" -> a.repository().required(() -> {
+                    a.state().set(new Accounts.Entries(List.of(5L)));
+                    a.hub().send(message);
+                });
+                default -> called.join();
+            }
+            failure.complete(catchThrowable(() -> deleteQuickly(a.hub(), account)));
+        }));
+        if (style.equals("call")) {
+            sender.call().plain(script((a) -> a.hub().send(message)));
+            called.complete(true);
+        }
+        assertThat(failure.join()).hasMessageContaining("earlier message");
+        account.awaitState(1L, 2L);
+    }
+
+    private static void deleteQuickly(ProcessHubOperations caller, Handle entity) {
+        caller.deleteEntity(Accounts.Account.class, entity.entityId(), DURABLE.withTimeout(Duration.ofMillis(200)))
+            .join();
+    }
+
+    @Test
+    void deletionFollowsAMessageFromBeforeARestartOfTheHub() throws Refused {
+        Handle account = accountWith(1);
+        hub.pauseMessages(MessageSelector.ofGroup("restart"));
+        String id = hub.send(account.message((a) -> a.add(2)).inGroup("restart"));
+        hub.stopHub().join();
+        hub.startHub().join();
+        await().ignoreExceptions().until(() -> account.call().amounts().equals(List.of(1L)));
+
+        assertThatThrownBy(() -> deleteQuickly(hub, account)).hasMessageContaining("earlier message " + id);
+        hub.resumeMessages(MessageSelector.ofGroup("restart"));
+        account.awaitState(1L, 2L);
+    }
+
     @Test
     void deletionFailsWhileItsSendersMessageWaits() throws Refused {
         Handle account = accountWith(1);
         hub.pauseMessages(MessageSelector.ofGroup("held"));
         String id = hub.send(account.message((a) -> a.add(2)).inGroup("held"));
-        assertThatThrownBy(() -> hub
-            .deleteEntity(Accounts.Account.class, account.entityId(), DURABLE.withTimeout(Duration.ofMillis(200)))
-            .join()).hasMessageContaining("earlier message " + id);
+        assertThatThrownBy(() -> deleteQuickly(hub, account)).hasMessageContaining("earlier message " + id);
         assertThat(account.call().amounts()).containsExactly(1L);
 
         CompletableFuture.supplyAsync(() -> delete(account), Thread::startVirtualThread).join().join();
