@@ -73,7 +73,7 @@ record JoinConfigurer(ClusterProperties properties, Supplier<String> application
             // Another instance would have a database of its own.
             config.setClusterName(config.getClusterName() + "/" + UUID.randomUUID());
             log.info("The hub stores its data in the embedded database, so no other instance can join it."
-                    + " To form a cluster in memory, set processhub.durability.store=none.");
+                    + " To form a cluster, set spring.datasource.url to a database that all instances share.");
         }
         else if (mode == Mode.AUTO && !settings.hasUsualPort()) {
             log.info(

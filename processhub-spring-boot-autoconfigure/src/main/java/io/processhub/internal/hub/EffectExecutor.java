@@ -149,9 +149,7 @@ final class EffectExecutor {
             case ProcessHubEvent.QuorumLost lost -> log.warn(
                     "Hub {}: Quorum lost: {}. Children on this member stop until it has a quorum again (its health details say what to check): {}",
                     this.hubId, new Quorum(false, lost.visible(), lost.required()).lack(), childrenHere());
-            case ProcessHubEvent.QuorumRegained regained ->
-                log.info("Hub {}: Quorum reached: {} voting members are visible, {} are required", this.hubId,
-                        regained.visible(), regained.required());
+            case ProcessHubEvent.QuorumRegained _ -> log.info("Hub {}: Quorum reached: children may run", this.hubId);
             case ProcessHubEvent.RedistributionEnded ended when !ended.complete() -> log.warn(
                     "Hub {}: Some children are still not on their owners {} s after a membership change. "
                             + "See the health details or the processhub endpoint for the reasons.",

@@ -97,7 +97,7 @@ class HubConnectionPoolTest {
                 Time.advance(Duration.ofSeconds(10));
             }
             await().untilAsserted(() -> assertThat(output).contains("The database takes 20000 ms to respond",
-                    "processhub.durability.connections: 1"));
+                    "processhub.durability.connections=1"));
         }
     }
 

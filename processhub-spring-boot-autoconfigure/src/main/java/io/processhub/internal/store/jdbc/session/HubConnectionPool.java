@@ -520,7 +520,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     @Override
     public String toString() {
         return this.settings.configurable()
-                ? "the hub's own pool (processhub.durability.connections: " + this.settings.size() + ")"
+                ? "the hub's own pool (processhub.durability.connections=" + this.settings.size() + ")"
                 : "the pool for the table of members";
     }
 
