@@ -147,7 +147,7 @@ final class EffectExecutor {
             case ProcessHubEvent.QuorumLost _ when this.threads.isDrained() ->
                 log.debug("Hub {}: The drained member no longer has a quorum.", this.hubId);
             case ProcessHubEvent.QuorumLost lost -> log.warn(
-                    "Hub {}: Quorum lost: {}. Children on this member stop until it has a quorum again (its health details say what to check): {}",
+                    "Hub {}: Quorum lost: {}. Check any arbiter database, the other members and the health details. Children on this member stop until it has a quorum again: {}",
                     this.hubId, new Quorum(false, lost.visible(), lost.required()).lack(), childrenHere());
             case ProcessHubEvent.QuorumRegained _ -> log.info("Hub {}: Quorum reached: children may run", this.hubId);
             case ProcessHubEvent.RedistributionEnded ended when !ended.complete() -> log.warn(

@@ -58,7 +58,7 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
      */
     private static final String THREAD_PREFIX = "@caller/" + UUID.randomUUID() + "/";
 
-    /** The hubs to which each thread has sent. Their clusters outlast a restart. */
+    /** The clusters in which a thread has sent messages. They outlast a hub restart. */
     private static final ThreadLocal<Set<Cluster>> SENT_TO = ThreadLocal
         .withInitial(() -> Collections.newSetFromMap(new WeakHashMap<>()));
 

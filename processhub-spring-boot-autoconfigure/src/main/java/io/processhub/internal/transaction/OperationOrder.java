@@ -294,7 +294,7 @@ public record OperationOrder(String hubId) {
             return result.completeExceptionally(cause);
         }
 
-        /** The caller may ignore the future. */
+        /** Log a failure, because the caller may ignore the future. */
         void logFailure(String reason) {
             log.warn("Hub {}: Failed to {}: {}", hubId(), this.action.get(), reason);
         }
