@@ -243,7 +243,7 @@ class HubMetersClusterTest {
     /** The log is the only record that an operator has after an incident. */
     private void assertEventsAreLogged(CapturedOutput log) {
         MemberId alone = alone().hub().localMember().id();
-        assertThat(log.getOut()).containsPattern("Quorum lost: .* quorum again .*: [1-9]\\d* \\[.*key-");
+        assertThat(log.getOut()).containsPattern("Quorum lost: .* quorum again: [1-9]\\d* \\[.*key-");
         // Moves are logged in batches, after a short delay.
         await().untilAsserted(() -> assertThat(log).contains("Child key-doomed is parked", "move child key-kept to ",
                 ": Quorum reached: ", "lost its quorum. Unresponsive voters: [127.0.0.1:",
