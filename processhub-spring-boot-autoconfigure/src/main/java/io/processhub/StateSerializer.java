@@ -33,8 +33,8 @@ import java.lang.reflect.Type;
  * {@code SortedSet} or {@code SortedMap}. A value declared as {@code Object}, also in a
  * map, arrives as a {@code String}, {@code Boolean}, {@code List} or {@code Map}, or as
  * the smallest number type that holds it exactly. A {@code BigDecimal} or
- * {@code BigInteger} that is declared as {@code Object} or {@code Number} is rejected,
- * unless the hub has read it from JSON.
+ * {@code BigInteger} keeps its class and its digits, even if it is declared as
+ * {@code Object} or {@code Number}.
  * <p>
  * A {@code Calendar} arrives in UTC; to keep the zone, use {@code ZonedDateTime}. A
  * relative path or file stays relative, so each member resolves it against its own

@@ -8,8 +8,8 @@ package io.processhub.internal.json;
 enum JsonTrailer {
 
     /**
-     * The type ID of an enum constant whose text does not identify its enum, or the mark
-     * of {@link UntypedNumbers}.
+     * The type ID of an enum constant whose text does not identify its enum. In stored
+     * replies, it can also be a zero byte, which has no meaning.
      */
     TYPE('\n'),
 

@@ -81,7 +81,7 @@ public final class StateVersions {
         if (text.startsWith(this.prefix + ",")) {
             return ("{" + text.substring(this.prefix.length() + 1)).getBytes(StandardCharsets.UTF_8);
         }
-        JsonNode tree = json.tree(text);
+        JsonNode tree = json.exactTree(stored);
         if (!tree.isObject() || !tree.has(PROPERTY) && this.version == 1) {
             return stored;
         }
@@ -112,11 +112,21 @@ public final class StateVersions {
                 node.forEach((element) -> elements.add(value(element)));
                 yield elements;
             }
-            case NUMBER -> node.isInt() ? Long.valueOf(node.longValue()) : node.numberValue();
+            case NUMBER -> node.isInt() ? Long.valueOf(node.longValue()) : number(node);
             case BOOLEAN -> node.booleanValue();
             case NULL -> null;
             default -> node.asString();
         };
+    }
+
+    /** Return a number that is written as it was read, unless a migration replaces it. */
+    private static Number number(JsonNode node) {
+        if (node.isIntegralNumber()) {
+            return node.numberValue();
+        }
+        String text = node.numberValue().toString();
+        Number marked = NumberNotation.readMarked(text);
+        return (marked != null) ? marked : new NumberNotation.Literal(text);
     }
 
 }

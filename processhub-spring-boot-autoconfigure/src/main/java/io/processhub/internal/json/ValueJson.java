@@ -3,6 +3,7 @@ package io.processhub.internal.json;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -229,9 +230,6 @@ public final class ValueJson {
      */
     public String writeReply(@Nullable Object value, Type declared) {
         String json = write(value, declared);
-        if (UntypedNumbers.losesClass(value, declared)) {
-            return UntypedNumbers.mark(json);
-        }
         return (value instanceof Enum<?> constant) ? appendEnumType(json, constant, tree(json)) : json;
     }
 
@@ -240,7 +238,6 @@ public final class ValueJson {
      * @throws JacksonException if the JSON does not match the type
      */
     public @Nullable Object readReply(String json, Type type) {
-        UntypedNumbers.requireDeclared(json, type(type));
         String id = enumType(json, type);
         return read((id != null) ? "[" + id + "," + json + "]" : json, type);
     }
@@ -260,7 +257,7 @@ public final class ValueJson {
     /** Return the appended type ID as JSON, if there is one and the type needs it. */
     private @Nullable String enumType(String json, Type type) {
         byte[] id = JsonTrailer.TYPE.read(json);
-        return (id.length > 0 && !UntypedNumbers.isMarked(json)
+        return (id.length > 0 && id[0] != 0
                 && SealedTypeIntrospector.needsTypeId(type(type).getRawClass()))
                         ? this.mapper.writeValueAsString(new String(id, StandardCharsets.UTF_8)) : null;
     }
@@ -357,6 +354,10 @@ public final class ValueJson {
     }
 
     private ObjectWriter writer(JsonMapper format, @Nullable Object value, Type declared) {
+        return UntypedNumbers.configure(typedWriter(format, value, declared), value, type(declared));
+    }
+
+    private ObjectWriter typedWriter(JsonMapper format, @Nullable Object value, Type declared) {
         if (!(declared instanceof Class<?>)) {
             return format.writerFor(type(declared));
         }
@@ -375,10 +376,6 @@ public final class ValueJson {
      */
     public String writeAll(@Nullable Object[] values, Type[] declared) {
         String json = writeAll(values, declared, this::writeArgument);
-        // Only the receiver of tell or ask knows the type of its message.
-        if (values.length == 1 && UntypedNumbers.losesClass(values, declared)) {
-            return UntypedNumbers.mark(json);
-        }
         return (values.length == 1 && declared[0] == Object.class && values[0] instanceof Enum<?> constant)
                 ? appendEnumType(json, constant, tree(json).path(0)) : json;
     }
@@ -524,7 +521,6 @@ public final class ValueJson {
             for (int i = 0; i < types.length; i++) {
                 int index = i;
                 JavaType type = type(types[i]);
-                UntypedNumbers.requireDeclared(json, type);
                 BiPredicate<Class<?>, String> required = (owner, name) -> json.endsWith(WHOLE)
                         || waits.getAsBoolean() && !this.check.isIgnored(tree(json).path(index), type, owner, name);
                 more = more && parser.nextToken() != JsonToken.END_ARRAY;
@@ -552,6 +548,11 @@ public final class ValueJson {
             @Override
             public boolean isNaN() {
                 return getString().equals("-0.0");
+            }
+
+            @Override
+            public BigDecimal getDecimalValue() {
+                return new NumberNotation.Literal(getString());
             }
 
         }) {

@@ -66,8 +66,7 @@ record ValueLayout(boolean custom, boolean exact, List<Part> parts, Set<String> 
     }
 
     static boolean isOfJdk(Class<?> type) {
-        return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader()
-                || UntypedNumbers.Parsed.class.isAssignableFrom(type);
+        return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
     }
 
     static ValueLayout of(Class<?> type, SerializationContext context) {

@@ -55,6 +55,8 @@ final class ValueModule extends SimpleModule {
         super.setupModule(context);
         context.addTypeModifier(new TypeBounds());
         context.addSerializerModifier(new GenericSubtypes.Writing());
+        context.addSerializerModifier(new UntypedNumbers.Writing());
+        context.addDeserializerModifier(new UntypedNumbers.Reading());
         context.addSerializerModifier(new KotlinTypes.Writing());
         context.addDeserializerModifier(new KotlinTypes.Reading());
         context.appendAnnotationIntrospector(new AmbiguousConstants());

@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.MessagePostponedException;
-import io.processhub.internal.json.UntypedNumbers;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.CallMessage;
@@ -37,11 +36,7 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
         if (this.target == null || this.message != null) {
             return new CallResult.Shared(null);
         }
-        // The caller of ask declares the type of its reply.
-        CallResult result = (!this.method.equals(ChildMethods.RECEIVE)
-                && UntypedNumbers.losesClass(value, this.target.reply()))
-                        ? CallResult.Failed.of(Reason.NOT_SERIALIZABLE, "the reply " + UntypedNumbers.PROBLEM)
-                        : CallResult.of(value, this.target.reply(), this.json);
+        CallResult result = CallResult.of(value, this.target.reply(), this.json);
         if (result instanceof CallResult.Shared && (!this.local || this.fingerprint != null)) {
             result = CallResult.written(value, Object.class, this.json);
         }

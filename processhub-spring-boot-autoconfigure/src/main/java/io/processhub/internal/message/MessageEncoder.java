@@ -18,7 +18,6 @@ import java.util.function.Function;
 
 import io.processhub.ChildKey;
 import io.processhub.HubMessage;
-import io.processhub.internal.json.UntypedNumbers;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.store.Lane;
@@ -119,9 +118,6 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
     }
 
     private String arguments(@Nullable Object[] args, Type[] types) {
-        if (UntypedNumbers.losesClass(args, types)) {
-            throw new IllegalArgumentException("An argument of the message " + UntypedNumbers.PROBLEM);
-        }
         try {
             String text = this.json.writeAllStored(args, types);
             int size = text.getBytes(StandardCharsets.UTF_8).length;

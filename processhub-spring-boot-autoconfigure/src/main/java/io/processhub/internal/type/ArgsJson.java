@@ -4,7 +4,6 @@ import java.lang.reflect.Type;
 
 import io.processhub.Json;
 import io.processhub.internal.json.DeclaredTypes;
-import io.processhub.internal.json.UntypedNumbers;
 import io.processhub.internal.json.ValueJson;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -37,9 +36,6 @@ public record ArgsJson(ValueJson json) {
         if (raw == Void.class) {
             throw new ChildTypes.InvalidArgsException(
                     "the child type takes no arguments, but received " + ArgsError.shortened(args));
-        }
-        if (UntypedNumbers.losesClass(args, type)) {
-            throw new ChildTypes.InvalidArgsException("the argument " + UntypedNumbers.PROBLEM);
         }
         boolean typed = raw.isInstance(args) && raw != Object.class;
         String json = (args instanceof Json text) ? text.text() : write(args, typed ? type : Object.class);

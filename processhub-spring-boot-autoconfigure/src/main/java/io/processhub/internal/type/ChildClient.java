@@ -32,7 +32,6 @@ import io.processhub.IdempotencyConflictException;
 import io.processhub.internal.ClassCache;
 import io.processhub.internal.Values;
 import io.processhub.internal.json.DeclaredTypes;
-import io.processhub.internal.json.UntypedNumbers;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.runtime.EventLoops;
 import org.jspecify.annotations.Nullable;
@@ -224,11 +223,6 @@ public final class ChildClient implements InvocationHandler {
         }
         // The last argument of a suspend function is its continuation.
         int count = signature.parameters().length;
-        if (UntypedNumbers.losesClass(args, signature.parameters())) {
-            return CompletableFuture
-                .failedFuture(new ChildCallException(this.key, ChildCallException.Reason.NOT_SERIALIZABLE,
-                        "child '" + this.key + "': an argument " + UntypedNumbers.PROBLEM, null, true, false));
-        }
         return this.calls.call(this.key, signature, (args.length > count) ? Arrays.copyOf(args, count) : args,
                 timeout(target));
     }
