@@ -32,6 +32,13 @@
       <classifier>plain</classifier>
       <scope>test</scope>
     </dependency>
+    <!-- Spring Boot's dependency management would replace the sample's version. -->
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>${sample.h2.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.processhub</groupId>
       <artifactId>browser-tests</artifactId>

@@ -53,6 +53,7 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
+      <version>${sample.h2.version}</version>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
