@@ -3,6 +3,7 @@ package io.processhub.internal.message;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 import javax.sql.DataSource;
 
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import stored10.StoredKept;
 import stored11.StoredOwner;
 import stored11.StoredRecords;
+import stored12.StoredSelf;
+import stored12.StoredSelf.PurseApi;
 import stored4.StoredStates;
 import stored4.StoredStates.WalletApi;
 import stored7.StoredGroups;
@@ -33,6 +36,8 @@ import stored9.StoredReplicas.FeedApi;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.context.SecurityContextHolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -202,6 +207,43 @@ class ReleasedMessagesClusterTest {
                         kit.hub().entity(StoredRecords.MeterApi.class, "plain", CallOptions.idempotent("first")).add(7))
                     .isEqualTo(7);
             }
+        }
+    }
+
+    @Tag("extended")
+    @Test
+    void usersOfKeysAndPausedGroupsAreRead() {
+        try (TestDatabase server = TestDatabase.postgres()) {
+            upgrade("e7490001", server.database());
+            try (ClusterTestKit kit = TestApplications.kit(StoredSelf.class)
+                .clock(new TestClock(Instant.parse("2027-01-09T15:00:00Z")))
+                .properties("spring.datasource.url=" + server.url(), "spring.application.name=stored",
+                        "processhub.hub-id=default", "processhub.preset=database")
+                .start(1)) {
+                ProcessHubTemplate hub = kit.hub();
+                PurseApi purse = hub.entity(PurseApi.class, "purse Ü");
+                PurseApi keyed = hub.entity(PurseApi.class, "purse Ü", CallOptions.idempotent("deposit-1"));
+                assertThat(as("ada", () -> keyed.add(5))).isEqualTo(5);
+                assertThatThrownBy(() -> as("bob", () -> keyed.add(5)))
+                    .isInstanceOf(IdempotencyConflictException.class);
+                assertThat(keyed.add(5)).isEqualTo(5);
+                assertThat(hub.messagePauses()).hasSize(1);
+                assertThat(purse.add(0)).isEqualTo(7);
+                assertThat(hub.resumeMessages(MessageSelector.ofGroup("tenant Ü"))).isTrue();
+                await().until(() -> purse.add(0) == 37);
+                assertThat(hub.messagePauses()).isEmpty();
+            }
+        }
+    }
+
+    private static long as(String user, LongSupplier call) {
+        SecurityContextHolder.getContext()
+            .setAuthentication(UsernamePasswordAuthenticationToken.authenticated(user, null, List.of()));
+        try {
+            return call.getAsLong();
+        }
+        finally {
+            SecurityContextHolder.clearContext();
         }
     }
 
