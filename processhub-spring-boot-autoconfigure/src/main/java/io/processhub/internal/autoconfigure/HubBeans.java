@@ -200,7 +200,7 @@ public final class HubBeans {
 
     private void requireChoiceForDatabase() {
         if (!TrainingRun.isActive()) {
-            StartupChecks.requireChoiceForDatabase(this.factory.getBeanProvider(DataSource.class));
+            StartupChecks.requireChoiceForDatabase(this.factory);
         }
     }
 

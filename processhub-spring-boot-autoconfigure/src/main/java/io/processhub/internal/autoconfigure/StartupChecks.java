@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -55,8 +56,11 @@ final class StartupChecks {
     }
 
     /** Reject a database that was not known when the beans were defined. */
-    static void requireChoiceForDatabase(ObjectProvider<DataSource> databases) {
-        if (!databases.stream().map(ServerSessions::findUrl).allMatch(DerivedDefaults::isEmbedded)) {
+    static void requireChoiceForDatabase(ListableBeanFactory beans) {
+        ObjectProvider<DataSource> all = beans.getBeanProvider(DataSource.class);
+        DataSource selected = HubDataSources.select(beans, all);
+        Stream<DataSource> databases = (selected != null) ? Stream.of(selected) : all.stream();
+        if (!databases.map(ServerSessions::findUrl).allMatch(DerivedDefaults::isEmbedded)) {
             throw new HubStartException(
                     "The application has a database, but the hub would not use it. The database preset applies by"
                             + " itself only with Spring JDBC and spring.datasource.url, or with a container.",

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
 import io.processhub.ChildContext;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.SpringApplication;
@@ -42,6 +44,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.container.ContainerImageMetadata;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
@@ -55,7 +58,9 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -83,9 +88,17 @@ class DevelopmentSetupsClusterTest {
         inTest(WithH2.class, DevelopmentSetupsClusterTest::assertTransactionsAndMessagesWork);
     }
 
+    @Tag("variation")
+    @ParameterizedTest
+    @ValueSource(classes = { WithH2BehindAPrimary.class, WithH2BesideAnotherDatabase.class })
+    void aTestUsesTheEmbeddedDatabaseOfItsPrimaryDataSource(Class<?> test) {
+        inTest(test, DevelopmentSetupsClusterTest::assertTransactionsAndMessagesWork);
+    }
+
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(classes = { WithServiceConnection.class, WithDynamicUrl.class })
+    @ValueSource(classes = { WithServiceConnection.class, WithDynamicUrl.class,
+            WithServiceConnectionBehindAPrimary.class, WithDynamicUrlsBehindAPrimary.class })
     void aTestUsesTheDatabaseThatItProvides(Class<?> test) {
         try (TestDatabase database = TestDatabase.postgres()) {
             url = database.url();
@@ -97,12 +110,13 @@ class DevelopmentSetupsClusterTest {
     }
 
     @Tag("extended")
-    @Test
-    void aTestDoesNotTakeTheApplicationsDatabaseForItsOwn() {
+    @ParameterizedTest
+    @ValueSource(classes = { WithRealDatabase.class, WithRealWriterBehindAPrimary.class })
+    void aTestDoesNotTakeTheApplicationsDatabaseForItsOwn(Class<?> test) {
         try (TestDatabase database = TestDatabase.postgres()) {
             url = database.url();
 
-            assertThatThrownBy(() -> inTest(WithRealDatabase.class, (_) -> {
+            assertThatThrownBy(() -> inTest(test, (_) -> {
             })).hasStackTraceContaining("the hub would not use it");
 
             assertThat(database.jdbc().queryForList("select 1 from pg_tables where tablename like 'processhub%'"))
@@ -407,6 +421,119 @@ class DevelopmentSetupsClusterTest {
         @DynamicPropertySource
         static void database(DynamicPropertyRegistry registry) {
             registry.add("spring.datasource.url", () -> url);
+        }
+
+    }
+
+    static class Routing {
+
+        @Bean
+        @Primary
+        DataSource routing(@Qualifier("writer") DataSource first, @Qualifier("replica") DataSource replica) {
+            LazyConnectionDataSourceProxy routing = new LazyConnectionDataSourceProxy(first);
+            routing.setReadOnlyDataSource(replica);
+            return routing;
+        }
+
+    }
+
+    static class PoolsFromProperties {
+
+        @Bean
+        @ConfigurationProperties("shop.writer")
+        HikariDataSource writer() {
+            return new HikariDataSource();
+        }
+
+        @Bean
+        @ConfigurationProperties("shop.replica")
+        HikariDataSource replica() {
+            return new HikariDataSource();
+        }
+
+    }
+
+    @SpringBootTest(classes = { Application.class, Routing.class, PoolsFromProperties.class },
+            webEnvironment = WebEnvironment.NONE,
+            properties = { "shop.writer.jdbc-url=jdbc:h2:mem:routed", "shop.replica.jdbc-url=jdbc:h2:mem:routed" })
+    static class WithH2BehindAPrimary {
+
+    }
+
+    @SpringBootTest(classes = { Application.class, WithH2BesideAnotherDatabase.Databases.class },
+            webEnvironment = WebEnvironment.NONE)
+    static class WithH2BesideAnotherDatabase {
+
+        static class Databases {
+
+            @Bean
+            @Primary
+            DataSource orders() {
+                return new DriverManagerDataSource("jdbc:h2:mem:orders;DB_CLOSE_DELAY=-1");
+            }
+
+            @Bean
+            DataSource warehouse() {
+                return new DriverManagerDataSource("jdbc:unavailable:warehouse");
+            }
+
+        }
+
+    }
+
+    @SpringBootTest(classes = { Application.class, Routing.class, PoolsFromProperties.class },
+            webEnvironment = WebEnvironment.NONE)
+    static class WithDynamicUrlsBehindAPrimary {
+
+        @DynamicPropertySource
+        static void database(DynamicPropertyRegistry registry) {
+            registry.add("shop.writer.jdbc-url", () -> url);
+            registry.add("shop.replica.jdbcUrl", () -> url);
+        }
+
+    }
+
+    @SpringBootTest(classes = { Application.class, Routing.class, WithServiceConnection.Container.class,
+            WithServiceConnectionBehindAPrimary.Pools.class }, webEnvironment = WebEnvironment.NONE)
+    static class WithServiceConnectionBehindAPrimary {
+
+        static class Pools {
+
+            @Bean
+            DataSource writer(JdbcConnectionDetails details) {
+                return new DriverManagerDataSource(details.getJdbcUrl());
+            }
+
+            @Bean
+            DataSource replica(JdbcConnectionDetails details) {
+                return new DriverManagerDataSource(details.getJdbcUrl());
+            }
+
+        }
+
+    }
+
+    @SpringBootTest(classes = { Application.class, Routing.class, WithRealWriterBehindAPrimary.Production.class,
+            WithRealWriterBehindAPrimary.Replica.class }, webEnvironment = WebEnvironment.NONE)
+    static class WithRealWriterBehindAPrimary {
+
+        static class Production {
+
+            @Bean
+            DataSource writer() {
+                return new DriverManagerDataSource(url);
+            }
+
+        }
+
+        @TestConfiguration(proxyBeanMethods = false)
+        static class Replica {
+
+            @Bean
+            DataSource replica() {
+                return new DriverManagerDataSource("jdbc:h2:mem:replica");
+            }
+
         }
 
     }
