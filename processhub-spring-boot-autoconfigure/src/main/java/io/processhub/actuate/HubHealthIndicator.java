@@ -128,6 +128,7 @@ public final class HubHealthIndicator implements HealthIndicator {
         Optional.ofNullable(vitals.alarms().problem()).ifPresent((problem) -> details.put("alarms", problem));
         Optional.ofNullable(vitals.failedActivation()).ifPresent((problem) -> details.put("activations", problem));
         Optional.ofNullable(vitals.undefinedTypes()).ifPresent((problem) -> details.put("undefinedTypes", problem));
+        Optional.ofNullable(hub.unknownFieldsProblem()).ifPresent((problem) -> details.put("unknownFields", problem));
         Optional.ofNullable(hub.memory().problem()).ifPresent((problem) -> details.put("memory", problem));
         hub.messages().snapshotProblem().ifPresent((problem) -> details.put("snapshot", problem));
         MessageBacklog messages = MessageBacklog.of(vitals.messages(), hub.messages().stalls());

@@ -419,7 +419,7 @@ public final class HubBeans {
         }
         types.warnAboutTransactions(store.database() != null);
         StateSerializer serializer = this.application.serializer()
-            .getIfAvailable(() -> new JsonStateSerializer(types.json()));
+            .getIfAvailable(() -> new JsonStateSerializer(types.json(), this.properties.toDiscardedFields()));
         return this.properties.toKeeping(store, serializer, clock(), types.names());
     }
 

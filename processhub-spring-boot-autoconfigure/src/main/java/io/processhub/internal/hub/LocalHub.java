@@ -524,6 +524,11 @@ public final class LocalHub implements Hub {
         return this.run.hosting().checkpoints().memory();
     }
 
+    /** Describe the unknown fields of states that have made calls fail, if any have. */
+    public @Nullable String unknownFieldsProblem() {
+        return this.run.hosting().checkpoints().bytes().unknownFieldsProblem();
+    }
+
     public StateReader states() {
         return this.reader;
     }

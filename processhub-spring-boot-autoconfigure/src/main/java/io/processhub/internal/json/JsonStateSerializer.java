@@ -29,8 +29,19 @@ public final class JsonStateSerializer implements StateSerializer {
 
     private final ValueJson json;
 
+    private final DiscardedFields discarded;
+
     public JsonStateSerializer(ValueJson json) {
+        this(json, DiscardedFields.NONE);
+    }
+
+    public JsonStateSerializer(ValueJson json, DiscardedFields discarded) {
         this.json = json;
+        this.discarded = discarded;
+    }
+
+    public DiscardedFields discarded() {
+        return this.discarded;
     }
 
     /**
@@ -58,21 +69,25 @@ public final class JsonStateSerializer implements StateSerializer {
     }
 
     /**
-     * Deserialize a state, and report the stored fields that its classes do not have.
+     * Deserialize a state, and report the stored fields that its classes do not have,
+     * unless they are discarded.
      * @param exact whether to reject a fraction for an integer type
      */
     public Reading read(byte[] bytes, Type type, boolean exact) throws IOException {
         Map<Class<?>, Set<String>> unknown = new LinkedHashMap<>();
         Set<String> nulls = new HashSet<>();
-        Object state = this.json.read(StateVersions.of(type).migrate(bytes, this.json), type, exact,
-                (owner, name) -> unknown.computeIfAbsent(owner, (_) -> new TreeSet<>()).add(name), nulls);
+        Object state = this.json.read(StateVersions.of(type).migrate(bytes, this.json), type, exact, (owner, name) -> {
+            if (!this.discarded.contains(owner, name)) {
+                unknown.computeIfAbsent(owner, (_) -> new TreeSet<>()).add(name);
+            }
+        }, nulls);
         return new Reading(required(state, type), unknown, nulls);
     }
 
     /**
      * Return the next state with the stored fields that its classes do not have.
      * @param reading the result of reading the stored state
-     * @throws IllegalStateException if the value of such a field cannot be kept
+     * @throws UnknownFieldsException if the value of such a field cannot be kept
      */
     public byte[] keepUnknownFields(byte[] stored, Reading reading, byte[] next, Type type) throws IOException {
         if (reading.isComplete()) {
@@ -91,7 +106,10 @@ public final class JsonStateSerializer implements StateSerializer {
             if (reading.unknown().isEmpty()) {
                 return next;
             }
-            throw ex;
+            // A builder can make the class that reads differ from the one that writes.
+            throw (ex instanceof UnknownFieldsException some
+                    && DiscardedFields.namesOf(reading.unknown()).containsAll(some.fields())) ? some
+                            : new UnknownFieldsException(String.valueOf(ex.getMessage()), reading.unknown());
         }
     }
 
@@ -104,7 +122,7 @@ public final class JsonStateSerializer implements StateSerializer {
                             + " also lacks a field, so one may have been renamed"));
             names.addAll(own);
         });
-        return new UnknownFields(stored, trees.write(reading.state(), type), names, trees);
+        return new UnknownFields(stored, trees.write(reading.state(), type), names, this.discarded, trees);
     }
 
     /** Verify that the next read accepts a merged state, and finds the same fields. */

@@ -38,6 +38,8 @@ final class UnknownFields {
 
     private final Set<String> names;
 
+    private final DiscardedFields discarded;
+
     private final StateTrees trees;
 
     /** The unknown fields of each object in the known form. */
@@ -67,10 +69,11 @@ final class UnknownFields {
      * @param names the names that the deserializer has skipped
      * @throws IllegalStateException if a value cannot be kept
      */
-    UnknownFields(JsonNode stored, JsonNode known, Set<String> names, StateTrees trees) {
+    UnknownFields(JsonNode stored, JsonNode known, Set<String> names, DiscardedFields discarded, StateTrees trees) {
         this.stored = stored;
         this.known = known;
         this.names = names;
+        this.discarded = discarded;
         this.trees = trees;
         collect(stored, known);
         String missing = this.fields.keySet().stream().anyMatch(this::hasValues)
@@ -97,6 +100,9 @@ final class UnknownFields {
         else {
             Map<String, JsonNode> own = new LinkedHashMap<>();
             stored.forEachEntry((name, value) -> {
+                if (!known.has(name) && this.discarded.contains(this.trees.classOf(known), name)) {
+                    return;
+                }
                 if (this.names.contains(name) && !known.has(name)) {
                     own.put(name, value);
                 }
@@ -118,7 +124,8 @@ final class UnknownFields {
 
     /**
      * Add the fields to the next state.
-     * @throws IllegalStateException if it may have changed an object that has no identity
+     * @throws UnknownFieldsException if it may have changed an object that has no
+     * identity
      */
     void copyTo(JsonNode next) {
         compare(this.known, next, true);
@@ -138,10 +145,11 @@ final class UnknownFields {
             Set<Object> labels = arrived.getOrDefault(this.trees.classOf(one), Set.of());
             Object label = labelOf(one);
             if (!labels.isEmpty() && (label == NO_LABEL || labels.contains(label) || labels.contains(NO_LABEL))) {
-                throw new IllegalStateException("the write changes or replaces state"
+                throw new UnknownFieldsException("the write changes or replaces state"
                         + JsonTrees.findPath(this.known, (node) -> node == one)
                         + ", which no property 'id' or map key identifies. This release can only remove that object,"
-                        + " in a write that adds no other of its class");
+                        + " in a write that adds no other of its class",
+                        Map.of(this.trees.classOf(one), namesWithValues(one)));
             }
         });
         this.matches.forEach((after, before) -> fieldsOf(before).forEach(after.asObject()::putIfAbsent));
@@ -241,6 +249,14 @@ final class UnknownFields {
 
     private boolean hasValues(JsonNode object) {
         return fieldsOf(object).values().stream().anyMatch(UnknownFields::isSet);
+    }
+
+    private Set<String> namesWithValues(JsonNode object) {
+        return fieldsOf(object).entrySet()
+            .stream()
+            .filter((field) -> isSet(field.getValue()))
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
     }
 
     private static Set<JsonNode> identitySet() {

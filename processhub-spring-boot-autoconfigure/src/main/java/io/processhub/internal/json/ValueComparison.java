@@ -112,7 +112,8 @@ final class ValueComparison {
             return check(saved.equals(copy));
         }
         if (this.typed && UntypedNumbers.isBig(saved) && !UntypedNumbers.isBig(copy)) {
-            return new Difference("", "would be read back as a " + copy.getClass().getTypeName() + ". Declare its actual type");
+            return new Difference("",
+                    "would be read back as a " + copy.getClass().getTypeName() + ". Declare its actual type");
         }
         if (saved instanceof Number number && copy instanceof Number other && ValueLayout.isOfJdk(saved.getClass())) {
             // A number that is declared as Object keeps its value, but not its class.

@@ -19,7 +19,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -257,9 +256,8 @@ public final class ValueJson {
     /** Return the appended type ID as JSON, if there is one and the type needs it. */
     private @Nullable String enumType(String json, Type type) {
         byte[] id = JsonTrailer.TYPE.read(json);
-        return (id.length > 0 && id[0] != 0
-                && SealedTypeIntrospector.needsTypeId(type(type).getRawClass()))
-                        ? this.mapper.writeValueAsString(new String(id, StandardCharsets.UTF_8)) : null;
+        return (id.length > 0 && id[0] != 0 && SealedTypeIntrospector.needsTypeId(type(type).getRawClass()))
+                ? this.mapper.writeValueAsString(new String(id, StandardCharsets.UTF_8)) : null;
     }
 
     /**
@@ -506,11 +504,11 @@ public final class ValueJson {
 
     /**
      * Deserialize the elements of a JSON array, each to its corresponding type.
-     * @param waits whether to reject an added property, unless its class ignores unknown
-     * ones
+     * @param waits decides whether to reject an added property, given its class and name,
+     * unless that class ignores unknown ones. If it is {@code null}, none is rejected.
      * @throws JacksonException if an element does not match its type
      */
-    public @Nullable Object[] readAll(String json, Type[] types, BooleanSupplier waits) {
+    public @Nullable Object[] readAll(String json, Type[] types, @Nullable BiPredicate<Class<?>, String> waits) {
         String id = (types.length == 1) ? enumType(json, types[0]) : null;
         if (id != null) {
             return readAll("[[" + id + "," + tree(json).path(0) + "]]", types, waits);
@@ -521,8 +519,8 @@ public final class ValueJson {
             for (int i = 0; i < types.length; i++) {
                 int index = i;
                 JavaType type = type(types[i]);
-                BiPredicate<Class<?>, String> required = (owner, name) -> json.endsWith(WHOLE)
-                        || waits.getAsBoolean() && !this.check.isIgnored(tree(json).path(index), type, owner, name);
+                BiPredicate<Class<?>, String> required = (owner, name) -> json.endsWith(WHOLE) || waits != null
+                        && !this.check.isIgnored(tree(json).path(index), type, owner, name) && waits.test(owner, name);
                 more = more && parser.nextToken() != JsonToken.END_ARRAY;
                 values[i] = more ? this.check.read((reader) -> reader
                     .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.ACCEPT_FLOAT_AS_INT)

@@ -1,7 +1,7 @@
 package io.processhub.internal.mailbox;
 
 import java.lang.reflect.Type;
-import java.util.function.BooleanSupplier;
+import java.util.function.BiPredicate;
 
 import io.processhub.internal.json.SharedValues;
 import io.processhub.internal.json.ValueJson;
@@ -72,7 +72,7 @@ public sealed interface IncomingArguments {
 
         @Override
         public @Nullable Object[] values(Type[] types) {
-            return fit(types) ? this.live : this.json.readAll(text(), types, () -> false);
+            return fit(types) ? this.live : this.json.readAll(text(), types, null);
         }
 
         private boolean fit(Type[] types) {
@@ -92,12 +92,14 @@ public sealed interface IncomingArguments {
     /**
      * Arguments that are serialized as JSON.
      *
-     * @param waits whether a field that this release does not know makes them unreadable
+     * @param waits decides whether a field that this release does not know makes them
+     * unreadable, or {@code null} if none does
      */
-    record Serialized(String text, ValueJson json, BooleanSupplier waits) implements IncomingArguments {
+    record Serialized(String text, ValueJson json,
+            @Nullable BiPredicate<Class<?>, String> waits) implements IncomingArguments {
 
         public Serialized(String text, ValueJson json) {
-            this(text, json, () -> false);
+            this(text, json, null);
         }
 
         @Override

@@ -87,6 +87,9 @@ final class MessageAttempts {
 
     private final ReceiverThrottle givenUp = new ReceiverThrottle();
 
+    /** The fields without which a message has run, so that each is logged once. */
+    private final Set<String> droppedFields = ConcurrentHashMap.newKeySet();
+
     /** The IDs of the provisional dead letters that had no attempt at the last check. */
     private volatile Set<String> suspected = Set.of();
 
@@ -148,8 +151,17 @@ final class MessageAttempts {
      * sender has left, that release may have been rolled back.
      */
     private IncomingArguments argumentsOf(StoredMessage message) {
-        return new IncomingArguments.Serialized(message.call().args(), this.json, () -> this.cluster
-            .mayHaveNode(MessageEncoder.contextOf(message).getOrDefault(MessageEncoder.NODE, "")));
+        return new IncomingArguments.Serialized(message.call().args(), this.json, (owner, field) -> {
+            boolean waits = this.cluster
+                .mayHaveNode(MessageEncoder.contextOf(message).getOrDefault(MessageEncoder.NODE, ""));
+            if (!waits && this.droppedFields.add(owner.getName() + "." + field)) {
+                log.warn(
+                        "A message to child {} runs without the field '{}', because {} does not have it and the member"
+                                + " that sent the message has left. This is logged once per field.",
+                        message.receiver(), field, owner.getName());
+            }
+            return waits;
+        });
     }
 
     Attempted execute(ChildMailbox mailbox, StoredMessage message, long readAt, Turn turn) {

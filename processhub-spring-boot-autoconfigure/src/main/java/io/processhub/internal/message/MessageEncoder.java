@@ -125,7 +125,7 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
                 throw new IllegalArgumentException("The arguments of the message are too large: " + size
                         + " bytes (expected: at most " + this.maxSize + ", which is processhub.messages.max-size)");
             }
-            this.json.readAll(text, types, () -> true);
+            this.json.readAll(text, types, (_, _) -> true);
             return text;
         }
         catch (JacksonException ex) {

@@ -12,6 +12,7 @@ import io.processhub.StateSerializer;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.json.JsonStateSerializer.Reading;
 import io.processhub.internal.json.StateVersions;
+import io.processhub.internal.json.UnknownFieldsException;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +27,8 @@ public final class StateCodec {
 
     private static final Logger log = EscapingLogger.of(StateCodec.class);
 
-    private static final String REMEDY = "Deploy a version that has them, or rename or remove them in a @StateVersion"
-            + " migration. If they are values of getters that have been removed, name them in @JsonIgnoreProperties";
+    private static final String REMEDY = "Deploy a version that has them, or convert them in a @StateVersion migration."
+            + " If their values are no longer needed, discard them with ";
 
     private final StateSerializer serializer;
 
@@ -39,6 +40,9 @@ public final class StateCodec {
 
     /** The classes for which unknown stored fields have been logged. */
     private final Set<Class<?>> warned = ConcurrentHashMap.newKeySet();
+
+    /** The unknown fields that have made a read or a write fail. */
+    private final Set<String> obstacles = ConcurrentHashMap.newKeySet();
 
     public StateCodec(StateSerializer serializer, int maxSize) {
         this.serializer = serializer;
@@ -178,7 +182,7 @@ public final class StateCodec {
             reading.unknown().forEach((owner, names) -> {
                 if (this.warned.add(owner)) {
                     log.info("The stored state of child {} has the fields {}, which {} does not have. They are kept"
-                            + " for a release that has them. To discard them, name them in @JsonIgnoreProperties."
+                            + " for a release that has them. To discard them, name them in @JsonIgnoreProperties or processhub.discard-fields."
                             + " This is logged once per class.", key, names, owner.getName());
                 }
             });
@@ -203,15 +207,24 @@ public final class StateCodec {
         return requireSize(key, bytes);
     }
 
-    private static byte[] keep(JsonStateSerializer json, byte[] stored, Reading reading, byte[] next, Type type)
+    private byte[] keep(JsonStateSerializer json, byte[] stored, Reading reading, byte[] next, Type type)
             throws IOException {
         try {
             return json.keepUnknownFields(stored, reading, next, type);
         }
-        catch (IllegalStateException ex) {
+        catch (UnknownFieldsException ex) {
+            this.obstacles.addAll(ex.fields());
             throw new IllegalStateException(describe(reading) + ". At least one of them cannot be kept, because "
-                    + ex.getMessage() + ". " + REMEDY);
+                    + ex.getMessage() + ". " + REMEDY + json.discarded().settingWith(ex.fields()));
         }
+    }
+
+    /** Describe the unknown fields that have made calls fail since the hub started. */
+    public @Nullable String unknownFieldsProblem() {
+        return (!this.obstacles.isEmpty() && this.serializer instanceof JsonStateSerializer json)
+                ? "calls have failed because stored states have fields that this release lacks and cannot keep. "
+                        + REMEDY + json.discarded().settingWith(this.obstacles)
+                : null;
     }
 
     private static String describe(Reading reading) {

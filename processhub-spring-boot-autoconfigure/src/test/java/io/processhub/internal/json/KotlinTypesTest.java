@@ -99,7 +99,7 @@ class KotlinTypesTest {
     /** The sender of {@code tell} does not know the receiver's declaration. */
     private static void assertArrivesUndeclared(Object value, Type received) {
         String json = JSON.writeAll(new Object[] { value }, new Type[] { Object.class });
-        assertThat(JSON.readAll(json, new Type[] { received }, () -> false)).containsExactly(value);
+        assertThat(JSON.readAll(json, new Type[] { received }, null)).containsExactly(value);
     }
 
     private static Type generic(Class<?> type, Class<?>... arguments) {
@@ -130,9 +130,9 @@ class KotlinTypesTest {
         }
         // As in Java, the receiver gets a map for an object that is declared as Any.
         if (!type.getTypeName().contains("java.lang.Object")) {
-            check(sample, "argument", () -> JSON.readAll(JSON.writeAll(values, types), types, () -> false)[0]);
+            check(sample, "argument", () -> JSON.readAll(JSON.writeAll(values, types), types, null)[0]);
             check(sample, "reply", () -> JSON.read(JSON.write(values[0], type), type));
-            check(sample, "message", () -> JSON.readAll(JSON.writeAllStored(values, types), types, () -> true)[0]);
+            check(sample, "message", () -> JSON.readAll(JSON.writeAllStored(values, types), types, (_, _) -> true)[0]);
         }
     }
 

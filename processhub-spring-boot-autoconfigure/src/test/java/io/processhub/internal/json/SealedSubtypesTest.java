@@ -169,10 +169,9 @@ class SealedSubtypesTest {
         ChildKey key = ChildKey.of("a");
         assertThat(states.read(key, states.write(key, value, type), type)).isEqualTo(value);
         assertThat(JSON.read(JSON.write(value, type), type)).isEqualTo(value);
-        assertThat(JSON.readAll(JSON.writeAllStored(new Object[] { value }, types), types, () -> true))
+        assertThat(JSON.readAll(JSON.writeAllStored(new Object[] { value }, types), types, (_, _) -> true))
             .containsExactly(value);
-        assertThat(JSON.readAll(JSON.writeAll(new Object[] { value }, types), types, () -> false))
-            .containsExactly(value);
+        assertThat(JSON.readAll(JSON.writeAll(new Object[] { value }, types), types, null)).containsExactly(value);
     }
 
     interface Reporter {

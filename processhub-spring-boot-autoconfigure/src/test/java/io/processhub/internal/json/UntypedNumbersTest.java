@@ -74,7 +74,7 @@ class UntypedNumbersTest {
         Values values = new Values(Map.of("a", number));
         Type[] types = { Object.class, Values.class };
         String message = ValueJson.PLAIN.writeAllStored(new Object[] { number, values }, types);
-        assertThat(ValueJson.PLAIN.readAll(message, types, () -> true)).containsExactly(number, values);
+        assertThat(ValueJson.PLAIN.readAll(message, types, (_, _) -> true)).containsExactly(number, values);
         assertThatNoException().isThrownBy(() -> encode(number));
         ArgsJson args = new ArgsJson(ValueJson.PLAIN);
         Map.of(Object.class, number, Number.class, number, Values.class, values, Box.class, new Box<>(number))
@@ -101,7 +101,7 @@ class UntypedNumbersTest {
         String json = ValueJson.PLAIN.writeAllStored(
                 new Object[] { Map.of("count", BigInteger.TWO, "sum", large, "big", BigInteger.TEN) },
                 new Type[] { Object.class });
-        assertThat(ValueJson.PLAIN.readAll(json, new Type[] { Totals.class }, () -> true))
+        assertThat(ValueJson.PLAIN.readAll(json, new Type[] { Totals.class }, (_, _) -> true))
             .containsExactly(new Totals(2, Long.MAX_VALUE, BigInteger.TEN));
     }
 
@@ -150,8 +150,7 @@ class UntypedNumbersTest {
 
     private static void encode(Number number) {
         new MessageEncoder(ValueJson.PLAIN, 1000, (_, _) -> ChildKey.of("a"), (_, name) -> name).encode(
-                HubMessage.toEntity(Api.class, "1", (to) -> to.echo(number)), "sender", Instant.EPOCH,
-                (_) -> Map.of());
+                HubMessage.toEntity(Api.class, "1", (to) -> to.echo(number)), "sender", Instant.EPOCH, (_) -> Map.of());
     }
 
     record Values(Map<String, Object> values) {

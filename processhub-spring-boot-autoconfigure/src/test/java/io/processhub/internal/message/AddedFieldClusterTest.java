@@ -23,8 +23,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -82,19 +85,25 @@ class AddedFieldClusterTest {
     }
 
     @Test
-    void onlyAnAddedFieldStopsWaitingWhenItsSenderLeaves() {
+    @ExtendWith(OutputCaptureExtension.class)
+    void onlyAnAddedFieldStopsWaitingWhenItsSenderLeaves(CapturedOutput output) {
         WebMember old = WebMember.of(start(Old.class, "spring.main.web-application-type=servlet", "server.port=0",
                 "management.endpoints.web.exposure.include=*", "management.endpoint.health.show-details=always"));
         try (ConfigurableApplicationContext caller = start(Next.class, "processhub.cluster.call-only=true")) {
             ProcessHubTemplate sender = caller.getBean(ProcessHubTemplate.class);
             sender.send(Next.Till.class, "added", (till) -> till.charge(new Next.Charge(1, 1)));
+            sender.send(Next.Till.class, "added too", (till) -> till.charge(new Next.Charge(4, 4)));
             sender.send(Next.Till.class, "optional", (till) -> till.note(new Next.Note(2, 2)));
             sender.send(Next.Till.class, "renamed", (till) -> till.refund(new Next.Refund(3)));
             sender.send(Next.Till.class, "unknown", Next.Till::close);
-            await().untilAsserted(() -> assertThat(waiting()).isEqualTo(3));
+            await().untilAsserted(() -> assertThat(waiting()).isEqualTo(4));
             await().untilAsserted(() -> assertThat(tips).containsOnlyKeys(2));
+            assertThat(output).doesNotContain("runs without the field");
         }
-        await().untilAsserted(() -> assertThat(tips).containsOnlyKeys(1, 2));
+        await().untilAsserted(() -> assertThat(tips).containsOnlyKeys(1, 2, 4));
+        assertThat(output.getAll().lines().filter((line) -> line.contains("runs without the field"))).singleElement()
+            .asString()
+            .contains("'tip'", Old.Charge.class.getName());
         await().untilAsserted(
                 () -> assertThat(old.get("/health").body().findPath("RELEASE").path("count").asInt(0)).isEqualTo(2));
         await().untilAsserted(() -> assertThat(
@@ -106,7 +115,7 @@ class AddedFieldClusterTest {
             .tag("cause", "release")
             .gauge()
             .value() == 2);
-        assertThat(tips).containsOnlyKeys(1, 2);
+        assertThat(tips).containsOnlyKeys(1, 2, 4);
     }
 
     private ConfigurableApplicationContext start(Class<?> release, String... properties) {

@@ -78,7 +78,8 @@ class KotlinSignaturesTest {
     void storedMessageSurvivesHarmlessChange(String signature, String args, String expected) throws Throwable {
         ChildMethods.Target target = LATER.findStored("com.example.Earlier#" + signature);
         assertThat(target).isNotNull();
-        assertThat(target.call(new KotlinSignatures.Later(), ValueJson.PLAIN.readAll(args, target.types(), () -> true)))
+        assertThat(target.call(new KotlinSignatures.Later(),
+                ValueJson.PLAIN.readAll(args, target.types(), (_, _) -> true)))
             .isEqualTo(expected);
     }
 

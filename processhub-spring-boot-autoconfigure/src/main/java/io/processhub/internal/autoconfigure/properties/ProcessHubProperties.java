@@ -6,12 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RestartPolicy;
 import io.processhub.StateSerializer;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.internal.coordination.LeaseSettings;
+import io.processhub.internal.json.DiscardedFields;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;
@@ -56,6 +58,9 @@ import org.springframework.util.unit.DataSize;
  * checkpoint.
  * @param maxStateMemory Heap that active entities and states in memory may occupy on one
  * member. Defaults to half of the maximum heap size.
+ * @param discardFields Fields of stored states to drop when a state is next written, if
+ * this release's class lacks them. Each is a class and its field, such as
+ * com.example.Address.floor.
  * @param saveTimeout Maximum time to wait for the confirmation of a saved state or alarm,
  * and for loading an entity. Defaults to 95% of processhub.cluster.silence-timeout. With
  * that default, a write may take longer while the database keeps responding.
@@ -87,7 +92,8 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         @DefaultValue("1s") Duration leaseDuration, @DefaultValue Takeover takeover,
         @DefaultValue @NestedConfigurationProperty RestartProperties restart,
         @DefaultValue @NestedConfigurationProperty DurabilityProperties durability,
-        @DefaultValue("1MB") DataSize maxStateSize, @Nullable DataSize maxStateMemory, @Nullable Duration saveTimeout,
+        @DefaultValue("1MB") DataSize maxStateSize, @Nullable DataSize maxStateMemory,
+        @DefaultValue List<String> discardFields, @Nullable Duration saveTimeout,
         @DefaultValue("10000") int maxActiveEntities, @DefaultValue("8") int maxConcurrentAlarms,
         @DefaultValue("10MB") DataSize maxMessageSize, @DefaultValue @NestedConfigurationProperty CallProperties calls,
         @DefaultValue @NestedConfigurationProperty MessageProperties messages,
@@ -97,6 +103,7 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         @DefaultValue @NestedConfigurationProperty SourceProperties sources, @DefaultValue List<Child> children) {
 
     public ProcessHubProperties {
+        discardFields = List.copyOf(discardFields);
         children = List.copyOf(children);
         durability = durability.withDefaultTimeLimit(cluster.timeouts().databaseTimeout());
     }
@@ -132,6 +139,14 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
     public ExecutionSettings toExecution(Runnable threadInitializer) {
         return PropertyValidation.under("processhub.calls",
                 () -> this.calls.toSettings(this.virtualThreads.addCarriers, threadInitializer));
+    }
+
+    /**
+     * Return the unknown fields that states drop.
+     * @throws InvalidConfigurationPropertyValueException if the property is invalid
+     */
+    public DiscardedFields toDiscardedFields() {
+        return PropertyValidation.under("processhub", () -> new DiscardedFields(Set.copyOf(this.discardFields)));
     }
 
     private static int bytes(DataSize size) {
