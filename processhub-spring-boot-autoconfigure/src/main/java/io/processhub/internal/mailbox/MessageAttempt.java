@@ -41,6 +41,12 @@ public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<
          */
         INTERRUPTED,
 
+        /**
+         * The database had no space left. That is an outage, unless the method's own
+         * query needs more than there is.
+         */
+        DISK_FULL,
+
         /** This version of the child cannot execute the message. */
         UNSUPPORTED,
 

@@ -76,10 +76,12 @@ final class MessageExecution extends InvocationExecution {
                 : new MessageTimeoutException(Objects.requireNonNull(timeout()), failure);
         this.attempt.summary().set(FailureSummary.of(thrown));
         CallResult failed = super.rollBack(outcome, thrown);
-        if ((this.callee.mailbox().isClosed() && this.callee.owner().work().isMoving()) || unit().isDiskFull(thrown)) {
-            // The interrupt of a move can surface as any exception. A full disk is an
-            // outage.
+        if (this.callee.mailbox().isClosed() && this.callee.owner().work().isMoving()) {
+            // The interrupt of a move can surface as any exception.
             this.attempt.end(MessageAttempt.Verdict.INTERRUPTED, "");
+        }
+        if (unit().isDiskFull(thrown)) {
+            this.attempt.end(MessageAttempt.Verdict.DISK_FULL, FailureText.of(thrown));
         }
         if ((thrown instanceof InterruptedException || hasTimedOut() || unit().isWriteFailure(thrown))
                 && !unit().wasDeniedShare(thrown)) {

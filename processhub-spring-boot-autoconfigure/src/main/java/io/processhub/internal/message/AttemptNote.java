@@ -25,7 +25,7 @@ public record AttemptNote(Cause cause, String text) {
                 new AttemptNote(Cause.RELEASE, "This version of the receiver cannot execute the message");
             case NO_RECEIVER -> new AttemptNote(Cause.RECEIVER, "The receiver does not exist or cannot be activated");
             case ABANDONED -> new AttemptNote(Cause.ENDED, "The method has committed a part of its work");
-            case DONE, INTERRUPTED, FAILED, REFUSED -> new AttemptNote(Cause.RETRY, "The attempt failed");
+            case DONE, INTERRUPTED, DISK_FULL, FAILED, REFUSED -> new AttemptNote(Cause.RETRY, "The attempt failed");
         };
         FailureSummary summary = outcome.summary();
         return (summary == null) ? general : new AttemptNote(general.cause(),

@@ -60,6 +60,9 @@ final class MessageAttempts {
 
     private static final Duration MAX_TYPE_DELAY = Duration.ofMinutes(1);
 
+    /** For how long a due message's attempts do not count if they find the disk full. */
+    private static final Duration DISK_FULL_GRACE = Duration.ofDays(1);
+
     private static final AttemptNote LOST = new AttemptNote(MessageWait.Cause.ENDED,
             "The method has committed a part of its work, and its child or member has stopped before it completed");
 
@@ -227,8 +230,13 @@ final class MessageAttempts {
             this.incidents.attemptEnded(MessageIncidentEvent.Kind.TIMED_OUT, message, summary.text());
         }
         ReceiverSettings.Retries retries = this.settings.retriesOf(this.inboxes.typeOf(message.receiver()));
-        if ((outcome.verdict() == Verdict.FAILED || outcome.verdict() == Verdict.NO_RECEIVER)
-                && attempts < retries.maxAttempts()) {
+        Duration overdue = Duration.ofMillis(now() - message.readyAt());
+        if (outcome.verdict() == Verdict.DISK_FULL && overdue.compareTo(DISK_FULL_GRACE) < 0) {
+            count(MessageEvent.RETRIED).increment();
+            return retry(message, retries.delayAfter(overdue), message.attempts(), outcome);
+        }
+        if ((outcome.verdict() == Verdict.FAILED || outcome.verdict() == Verdict.DISK_FULL
+                || outcome.verdict() == Verdict.NO_RECEIVER) && attempts < retries.maxAttempts()) {
             count(MessageEvent.RETRIED).increment();
             return retry(message, retries.delay(attempts), attempts, outcome);
         }
@@ -436,7 +444,7 @@ final class MessageAttempts {
                         "the message was canceled, replaced or discarded while it was running, and "
                                 + ((result.verdict() == Verdict.DONE) ? "its attempt has committed"
                                         : "its attempt has failed"));
-                if (result.verdict() == Verdict.FAILED) {
+                if (result.verdict() == Verdict.FAILED || result.verdict() == Verdict.DISK_FULL) {
                     // Until the time of a retry, the row would hold up its sender.
                     result = new Outcome(Verdict.REFUSED, result.cause(), null, result.summary());
                 }

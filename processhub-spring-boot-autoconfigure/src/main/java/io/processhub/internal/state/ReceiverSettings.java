@@ -65,6 +65,15 @@ public record ReceiverSettings(String name, List<String> types, Allowance total,
             return Backoff.doubling(this.initialBackoff, this.maxBackoff).delay(failures);
         }
 
+        /**
+         * Return the delay after failures that are not counted. Waiting for as long as
+         * they have lasted also doubles it each time.
+         */
+        public Duration delayAfter(Duration failing) {
+            return Duration
+                .ofMillis(Math.clamp(failing.toMillis(), this.initialBackoff.toMillis(), this.maxBackoff.toMillis()));
+        }
+
     }
 
 }

@@ -1,5 +1,6 @@
 package io.processhub.internal.transaction;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -309,6 +310,35 @@ class WholeCommitClusterTest {
         cluster.advanceUntil(() -> !account.inbox().contains("PENDING"));
         account.assertBooked(1L);
         sender.assertState();
+    }
+
+    /** One large query can fill the space for temporary files of a healthy database. */
+    @Test
+    void messageThatAlwaysFillsTheDiskBacksOffAndEndsAfterADay() throws Refused {
+        Handle account = cluster.create("durable");
+        Handle sender = cluster.create("durable");
+        AtomicInteger runs = new AtomicInteger();
+        String report = script((a) -> {
+            runs.incrementAndGet();
+            a.jdbc().execute("do $$ begin raise disk_full; end $$");
+        });
+        cluster.hub().send(HubMessage.toChild(Accounts.Account.class, account.id(), (a) -> a.transactional(report)));
+        await().until(() -> runs.get() > 0);
+
+        sender.call().transactional(script((a) -> a.hub().send(account.message((other) -> other.book(1)))));
+        account.awaitState(1L);
+        await().untilAsserted(() -> assertThat(account.inbox()).containsExactly("PENDING"));
+        assertThat(runs).as("attempts while the clock stands still").hasValue(1);
+
+        cluster.clock().advance(Duration.ofHours(23));
+        await().until(() -> runs.get() == 2);
+        await().untilAsserted(() -> assertThat(cluster.jdbc()
+            .queryForList("select retry_at from PROCESSHUB_MESSAGE where receiver = ? and attempts = 0", Long.class,
+                    account.id()))
+            .singleElement()
+            .matches((time) -> time > cluster.clock().millis() + 1000));
+        cluster.clock().advance(Duration.ofHours(1));
+        cluster.advanceUntil(() -> account.inbox().contains("DEAD"));
     }
 
     @Test
