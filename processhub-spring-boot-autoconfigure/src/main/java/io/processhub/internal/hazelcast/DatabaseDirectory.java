@@ -78,9 +78,19 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
         beat();
         // In this order, so that the proof covers the rows that were read.
         this.awaitsHiddenMembers = !callOnly && !table.isInMemory()
-                && (table.unrestoredFor().compareTo(PROOF_OF_LIFE) < 0 || !this.heartbeat.peers().isEmpty());
+                && (!isProvenUnrestored(table) || !this.heartbeat.peers().isEmpty());
         this.firstReadAt = Time.nanos();
         this.heartbeat.repeat(this::tryBeat);
+    }
+
+    private static boolean isProvenUnrestored(MemberTable table) {
+        try {
+            return table.unrestoredFor().compareTo(PROOF_OF_LIFE) >= 0;
+        }
+        catch (RuntimeException ex) {
+            log.debug("Failed to renew the proof that the database has not been restored; continuing without it.", ex);
+            return false;
+        }
     }
 
     public @Nullable GeneratedKeys keys() {

@@ -77,6 +77,20 @@ class RestoredGoodbyeClusterTest {
         assertThat(unrestoredFor(this.server.url())).as("a logical restore").isZero();
     }
 
+    /** The second member also needs the proof for the arbiter's empty voter set. */
+    @Test
+    void membersThatMayNotQueryTheProofStartWithoutIt() {
+        this.server.jdbc()
+            .execute("create role shop login; grant create on schema public to shop;"
+                    + " revoke select on pg_database from public");
+        for (int run = 0; run < 2; run++) {
+            try (TestApplications members = applications(this.server.url().replaceFirst("user=\\w+", "user=shop"))) {
+                ProcessHubTemplate hub = members.startHub(Application.class);
+                await().until(() -> hub.quorum().held());
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = { false, true })
     void aNewMemberJoinsTheRunningOneThatTheRestoreHasHidden(boolean physical) throws Exception {

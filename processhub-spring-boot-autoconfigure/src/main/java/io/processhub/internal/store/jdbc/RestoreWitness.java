@@ -3,9 +3,11 @@ package io.processhub.internal.store.jdbc;
 import java.sql.SQLException;
 import java.time.Duration;
 
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.store.jdbc.dialect.Dialect.Stamps;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
+import org.slf4j.Logger;
 
 /**
  * A row that proves for how long the database has not been restored. It stores the stamp
@@ -14,18 +16,29 @@ import io.processhub.internal.store.jdbc.dialect.SqlSession;
  */
 record RestoreWitness(String table) {
 
+    private static final Logger log = EscapingLogger.of(RestoreWitness.class);
+
     private static final String KEY = " where cluster_name = '' and member_id = 'witness'";
 
-    /** Return the age of the row, or zero if there is no proof. */
-    Duration age(SqlSession session) throws SQLException {
+    /**
+     * Return the age of the row, or zero if there is no proof. A failed query, as for a
+     * user who may not read the system catalogs, is no proof either.
+     */
+    Duration age(SqlSession session) {
         Stamps stamps = session.dialect().stamps();
-        return (stamps == null) ? Duration.ZERO
-                : session
-                    .query(new Sql("select " + session.dialect().millis() + " - seen_at from " + this.table + KEY
-                            + " and certificates = " + stamps.ofRow()), (row) -> Duration.ofMillis(row.getLong(1)))
-                    .stream()
-                    .findFirst()
-                    .orElse(Duration.ZERO);
+        try {
+            return (stamps == null) ? Duration.ZERO
+                    : session
+                        .query(new Sql("select " + session.dialect().millis() + " - seen_at from " + this.table + KEY
+                                + " and certificates = " + stamps.ofRow()), (row) -> Duration.ofMillis(row.getLong(1)))
+                        .stream()
+                        .findFirst()
+                        .orElse(Duration.ZERO);
+        }
+        catch (SQLException ex) {
+            log.debug("Failed to read the proof that the database has not been restored; continuing without it.", ex);
+            return Duration.ZERO;
+        }
     }
 
     /** Return the age of the row, and write the row again if it proves nothing. */
