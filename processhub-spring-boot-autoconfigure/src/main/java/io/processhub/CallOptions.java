@@ -97,7 +97,8 @@ public final class CallOptions {
      * the method is executed again if nothing was stored. With
      * {@code processhub.calls.propagate-authentication}, another user's call with the
      * same key is authorized and executed separately, provided that the authentication is
-     * on the calling thread.
+     * on the calling thread. A reactive or {@code suspend} method also finds it in
+     * Reactor's context.
      * <p>
      * The state can be stored before the reply if the method returns a future or commits
      * a transaction of its own. If the member crashes between the two writes, the retry

@@ -344,8 +344,7 @@ public final class HubCalls implements ChildClient.Caller {
                 + "': the call was not executed, because its coroutine may have lost the authentication, so different users"
                 + " could share its idempotency key. The coroutine needs Spring's PropagationContextElement: on Spring MVC,"
                 + " add spring-boot-reactor and io.micrometer:context-propagation, and set"
-                + " spring.reactor.context-propagation=auto. On WebFlux, turn off"
-                + " processhub.calls.propagate-authentication, and include the user in the key", null, true, false));
+                + " spring.reactor.context-propagation=auto", null, true, false));
     }
 
     /**

@@ -190,17 +190,17 @@ public final class ChildClient implements InvocationHandler {
         if (target == null) {
             return runDefaultLocally(proxy, method, args);
         }
+        boolean keyed = this.options.idempotencyKey() != null;
         if (KotlinDetector.isSuspendingFunction(method)) {
-            return Coroutines.suspendFor(() -> invokeAsync(proxy, method, args, target), method, args);
+            return Coroutines.suspendFor(() -> invokeAsync(proxy, method, args, target), keyed, method, args);
         }
         if (!target.async()) {
             EventLoops.warnIfBlocked(this.api, method.getName());
             return method.isDefault() ? callOrRunDefault(proxy, method, args, target)
                     : await(call(target, args), target);
         }
-        return ReactiveReturnAdapter.isKnown(method.getReturnType())
-                ? ReactiveReturnAdapter.of(method.getReturnType(), () -> invokeAsync(proxy, method, args, target))
-                : invokeAsync(proxy, method, args, target);
+        return ReactiveReturnAdapter.isKnown(method.getReturnType()) ? ReactiveReturnAdapter.of(method.getReturnType(),
+                keyed, () -> invokeAsync(proxy, method, args, target)) : invokeAsync(proxy, method, args, target);
     }
 
     private CompletableFuture<@Nullable Object> invokeAsync(Object proxy, Method method, @Nullable Object[] args,

@@ -183,13 +183,13 @@ public final class Coroutines {
 
     /**
      * Make a call, and suspend the caller of a proxy until its reply arrives.
+     * @param keyed whether the call has an idempotency key, and so needs its user
      * @return the value that the proxy's method has to return
      */
-    static Object suspendFor(Supplier<CompletableFuture<@Nullable Object>> call, Method method,
+    static Object suspendFor(Supplier<CompletableFuture<@Nullable Object>> call, boolean keyed, Method method,
             @Nullable Object[] args) {
         Object caller = Objects.requireNonNull(args[args.length - 1]);
-        CompletableFuture<@Nullable Object> reply = Kotlin.losesThreadLocals(caller)
-                ? ScopedValue.where(WITHOUT_CONTEXT, true).call(call::get) : call.get();
+        CompletableFuture<@Nullable Object> reply = keyed ? Kotlin.callWithUser(call, caller) : call.get();
         Class<?> type = resultClass(method);
         return Kotlin.suspendUntil(reply, type == void.class, KotlinMethods.nullResult(method, type), caller);
     }
@@ -225,20 +225,22 @@ public final class Coroutines {
         /**
          * Spring starts its coroutines, such as those of controllers, through Reactor.
          */
-        static boolean losesThreadLocals(Object caller) {
+        private static boolean losesThreadLocals(Object caller) {
             CoroutineContext context = ((Continuation<?>) caller).getContext();
             Call call = CALL.get();
             ReactorContext reactor = context.get(ReactorContext.Key);
             boolean propagates = context.fold(false,
                     (found, element) -> found || element.getClass().getName().equals(PROPAGATION));
-            if (propagates) {
-                // WebFlux has its user only in Reactor's context.
-                return reactor != null && reactor.getContext()
-                    .stream()
-                    .anyMatch((entry) -> entry.getKey() instanceof Class<?> key
-                            && key.getSimpleName().equals("SecurityContext"));
+            return !propagates && ((call != null) ? !call.thread().equals(Thread.currentThread()) : reactor != null);
+        }
+
+        static CompletableFuture<@Nullable Object> callWithUser(Supplier<CompletableFuture<@Nullable Object>> call,
+                Object caller) {
+            ReactorContext reactor = ((Continuation<?>) caller).getContext().get(ReactorContext.Key);
+            if (reactor != null && ReactiveUser.isIn(reactor.getContext())) {
+                return ReactiveUser.call(reactor.getContext(), call).toFuture();
             }
-            return (call != null) ? !call.thread().equals(Thread.currentThread()) : reactor != null;
+            return losesThreadLocals(caller) ? ScopedValue.where(WITHOUT_CONTEXT, true).call(call::get) : call.get();
         }
 
         static @Nullable Object runBlocking(Call call, @Nullable Object reactorContext, Body body)

@@ -61,9 +61,12 @@ public final class ReactiveReturnAdapter {
         return (HAS_REACTOR && answer != null) ? Reactor.future(answer, limit) : null;
     }
 
-    /** Return a publisher of the given type that makes the call on each subscription. */
-    static Object of(Class<?> type, Supplier<CompletableFuture<@Nullable Object>> call) {
-        return Reactor.publisher(type, call);
+    /**
+     * Return a publisher of the given type that makes the call on each subscription.
+     * @param keyed whether the call has an idempotency key, and so needs its user
+     */
+    static Object of(Class<?> type, boolean keyed, Supplier<CompletableFuture<@Nullable Object>> call) {
+        return Reactor.publisher(type, keyed, call);
     }
 
     /**
@@ -135,9 +138,10 @@ public final class ReactiveReturnAdapter {
                 .doFinally(end::complete);
         }
 
-        static Object publisher(Class<?> type, Supplier<CompletableFuture<@Nullable Object>> call) {
+        static Object publisher(Class<?> type, boolean keyed, Supplier<CompletableFuture<@Nullable Object>> call) {
             ReactiveAdapter adapter = Objects.requireNonNull(adapter(type));
-            Mono<Object> answer = Mono.fromFuture(call);
+            Mono<Object> answer = keyed ? Mono.deferContextual((context) -> ReactiveUser.call(context, call))
+                    : Mono.fromFuture(call);
             return adapter.fromPublisher(adapter.isMultiValue()
                     ? answer.onErrorMap(Reactor::explainTimeout).flatMapIterable((values) -> (List<?>) values)
                     : answer);

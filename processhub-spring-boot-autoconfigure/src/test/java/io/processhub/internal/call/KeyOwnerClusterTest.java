@@ -3,6 +3,7 @@ package io.processhub.internal.call;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.processhub.AlarmListener;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Import;
@@ -31,7 +34,9 @@ import org.springframework.security.authentication.AnonymousAuthenticationToken;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.core.authority.AuthorityUtils;
+import org.springframework.security.core.context.ReactiveSecurityContextHolder;
 import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.security.core.context.SecurityContextImpl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -67,6 +72,23 @@ class KeyOwnerClusterTest {
             assertThat(as(user("ada"), repeat)).isEqualTo(voucher);
             assertThat(repeat.get()).as("a job").isEqualTo(voucher);
         }
+    }
+
+    /** WebFlux has its user only in Reactor's context, and loads it from the session. */
+    @Test
+    void repeatByAnotherReactiveUserIsAConflict() {
+        Mono<String> call = kit.hub().entity(Vouchers.class, this.id, KEY.withEntityType("durable")).issueLater();
+        Function<Mono<Authentication>, String> request = (user) -> call
+            .contextWrite(ReactiveSecurityContextHolder
+                .withSecurityContext(user.publishOn(Schedulers.boundedElastic()).map(SecurityContextImpl::new)))
+            .block();
+        String voucher = request.apply(Mono.just(user("ada")));
+        for (Mono<Authentication> other : List.of(Mono.just(user("bob")), Mono.<Authentication>empty())) {
+            assertThatExceptionOfType(IdempotencyConflictException.class).isThrownBy(() -> request.apply(other));
+        }
+        assertThat(request.apply(Mono.just(user("ada")))).isEqualTo(voucher);
+        assertThat(as(user("ada"), call::block)).as("the same user on a servlet thread").isEqualTo(voucher);
+        assertThat(call.block()).as("a job").isEqualTo(voucher);
     }
 
     @Test
@@ -124,6 +146,8 @@ class KeyOwnerClusterTest {
 
         String issue(List<Integer> items);
 
+        Mono<String> issueLater();
+
     }
 
     interface Desk {
@@ -142,6 +166,11 @@ class KeyOwnerClusterTest {
             return this.last.update("", (_) -> UUID.randomUUID().toString());
         }
 
+        @Override
+        public Mono<String> issueLater() {
+            return Mono.just(issue(List.of()));
+        }
+
     }
 
     @HubEntity(value = "memory", durable = false)
@@ -150,6 +179,11 @@ class KeyOwnerClusterTest {
         @Override
         public String issue(List<Integer> items) {
             return this.last.update("", (_) -> UUID.randomUUID().toString());
+        }
+
+        @Override
+        public Mono<String> issueLater() {
+            return Mono.just(issue(List.of()));
         }
 
     }

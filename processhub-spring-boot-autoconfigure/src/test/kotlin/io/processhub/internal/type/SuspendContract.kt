@@ -130,10 +130,18 @@ abstract class SuspendContract {
             }
         }
         assertThatThrownBy { request("ada") { EmptyCoroutineContext } }.hasMessageContaining("PropagationContextElement")
-        val webFlux = mono(PropagationContextElement()) { keyed.add(40, false) }
-            .contextWrite(ReactiveSecurityContextHolder.withAuthentication(TestingAuthenticationToken("ada", "")))
-        assertThatThrownBy { webFlux.block() }.hasMessageContaining("WebFlux")
         assertThat(listOf("ada", "bob", "ada").map { request(it, ::PropagationContextElement) }).containsExactly(40, 80, 40)
+    }
+
+    @Test
+    fun keyBelongsToTheUserInReactorsContext() {
+        val keyed = hub.entity(Tally::class.java, "reactive users", CallOptions.idempotent("k"))
+        fun request(user: String, context: CoroutineContext) = mono(context) { keyed.add(43, false) }
+            .contextWrite(ReactiveSecurityContextHolder.withAuthentication(TestingAuthenticationToken(user, "", "USER")))
+            .block()
+        for (context in listOf(EmptyCoroutineContext, PropagationContextElement())) {
+            assertThat(listOf("ada", "bob", "ada").map { request(it, context) }).containsExactly(43, 86, 43)
+        }
     }
 
     @Test
