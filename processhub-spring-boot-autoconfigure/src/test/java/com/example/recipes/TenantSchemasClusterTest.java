@@ -1,5 +1,6 @@
 package com.example.recipes;
 
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -15,6 +16,8 @@ import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
+import io.processhub.support.PgBouncer;
+import io.processhub.support.PostgresServer;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
@@ -27,9 +30,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.annotation.Transactional;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the manual's recipe for a schema per tenant, in each kind of code. */
@@ -60,6 +65,31 @@ class TenantSchemasClusterTest {
                             .containsExactlyInAnyOrder(tenant + " run", tenant + " callback", tenant + " alarm",
                                     tenant + " call", tenant + " message"));
             }
+        }
+    }
+
+    /** PgBouncer would pass the schema on to the next client of a server's connection. */
+    @Test
+    @Tag("long")
+    void failsBehindPgBouncerWithoutChangingAnyonesSchema() throws Exception {
+        try (PostgresServer server = PostgresServer.startOrSkip(); PgBouncer proxy = PgBouncer.startOrSkip(server, 1)) {
+            DataSource pooled = new DriverManagerDataSource(proxy.url("app"));
+            JdbcTemplate other = new JdbcTemplate(pooled);
+            String before = other.queryForObject("show search_path", String.class);
+
+            assertThatExceptionOfType(SQLException.class).isThrownBy(new TenantSchemas(pooled)::getConnection)
+                .withMessageContaining("direct connection");
+            assertThat(other.queryForObject("show search_path", String.class)).isEqualTo(before);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void failsOnMySqlInsteadOfUsingTheDefaultSchema() {
+        try (TestDatabase database = TestDatabase.mySql()) {
+            database.jdbc().execute("select 1");
+            assertThatExceptionOfType(SQLException.class)
+                .isThrownBy(new TenantSchemas(database.database())::getConnection);
         }
     }
 
