@@ -108,8 +108,12 @@ record DataSourceDefinitions(ConfigurableListableBeanFactory beans, Configurable
     }
 
     private Optional<String> preferred(List<String> names) {
-        return unique(names, (_) -> true)
-            .or(() -> unique(names, (name) -> definition(name) instanceof BeanDefinition own && own.isPrimary()));
+        return unique(names, (_) -> true).or(() -> unique(names, this::isPrimary));
+    }
+
+    private boolean isPrimary(String name) {
+        BeanDefinition definition = definition(name);
+        return definition != null && definition.isPrimary();
     }
 
     private boolean isDefaultCandidate(String name) {

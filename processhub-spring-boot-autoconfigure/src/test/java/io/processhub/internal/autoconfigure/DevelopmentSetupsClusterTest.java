@@ -437,17 +437,18 @@ class DevelopmentSetupsClusterTest {
 
     }
 
+    /** The methods are private, so that the build generates no metadata for them. */
     static class PoolsFromProperties {
 
         @Bean
         @ConfigurationProperties("shop.writer")
-        HikariDataSource writer() {
+        private HikariDataSource writer() {
             return new HikariDataSource();
         }
 
         @Bean
         @ConfigurationProperties("shop.replica")
-        HikariDataSource replica() {
+        private HikariDataSource replica() {
             return new HikariDataSource();
         }
 
