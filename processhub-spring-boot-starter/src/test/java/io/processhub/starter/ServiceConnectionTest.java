@@ -1,5 +1,7 @@
 package io.processhub.starter;
 
+import javax.sql.DataSource;
+
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
 import io.processhub.ProcessHubTemplate;
@@ -7,11 +9,14 @@ import io.processhub.State;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.testcontainers.postgresql.PostgreSQLContainer;
 
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.context.TestConfiguration;
@@ -19,6 +24,9 @@ import org.springframework.boot.testcontainers.service.connection.ServiceConnect
 import org.springframework.boot.testcontainers.service.connection.ServiceConnectionAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Primary;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
@@ -34,11 +42,12 @@ class ServiceConnectionTest {
 
     private static volatile String url = "";
 
-    @Test
-    void theHubUsesTheContainerWithoutAnyProperty() {
+    @ParameterizedTest
+    @ValueSource(classes = { ApplicationTestClass.class, RoutedTestClass.class })
+    void theHubUsesTheContainerWithoutAnyProperty(Class<?> testClass) {
         try (TestDatabase database = TestDatabase.postgres()) {
             url = database.url();
-            TestContext test = new TestContextManager(ApplicationTestClass.class).getTestContext();
+            TestContext test = new TestContextManager(testClass).getTestContext();
             try {
                 ProcessHubTemplate hub = test.getApplicationContext().getBean(ProcessHubTemplate.class);
 
@@ -98,6 +107,34 @@ class ServiceConnectionTest {
 
     @SpringBootTest(classes = { Application.class, WithoutDocker.class }, webEnvironment = WebEnvironment.NONE)
     static class ApplicationTestClass {
+
+    }
+
+    @SpringBootTest(classes = { Application.class, WriterAndReplica.class, WithoutDocker.class },
+            webEnvironment = WebEnvironment.NONE)
+    static class RoutedTestClass {
+
+    }
+
+    static class WriterAndReplica {
+
+        @Bean
+        DataSource writer(JdbcConnectionDetails details) {
+            return new DriverManagerDataSource(details.getJdbcUrl());
+        }
+
+        @Bean
+        DataSource replica(JdbcConnectionDetails details) {
+            return new DriverManagerDataSource(details.getJdbcUrl());
+        }
+
+        @Bean
+        @Primary
+        DataSource routing(@Qualifier("writer") DataSource writer, @Qualifier("replica") DataSource replica) {
+            LazyConnectionDataSourceProxy routing = new LazyConnectionDataSourceProxy(writer);
+            routing.setReadOnlyDataSource(replica);
+            return routing;
+        }
 
     }
 
