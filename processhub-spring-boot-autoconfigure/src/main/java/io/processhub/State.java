@@ -20,13 +20,16 @@ import java.util.function.UnaryOperator;
  *
  * <h2>Failed methods</h2>
  * <p>
- * A method without {@code @Transactional} must not change the state outside a writing
- * transaction that commits without it. The commit or the change fails, whichever is
- * later. {@code @Transactional(propagation = REQUIRES_NEW)} declares that a transaction
- * is meant to be separate; Spring does not report the propagation of a template.
+ * A method without {@code @Transactional} must not change the state before its first
+ * writing transaction, because that would commit without the change. That transaction is
+ * rolled back. {@code @Transactional(propagation = REQUIRES_NEW)} declares that a
+ * transaction is meant to be separate; Spring does not report the propagation of a
+ * template. Once a transaction has committed, the hub rejects neither, and logs one
+ * warning for the method.
  * <p>
  * Such a method can also fail after one of its transactions has committed. Unless that
- * transaction was read-only, the hub does not repeat the method:
+ * transaction was read-only or, on PostgreSQL, has neither written nor locked a row, the
+ * hub does not repeat the method:
  * <ul>
  * <li>A message becomes a dead letter, unless it is postponed.</li>
  * <li>A call that repeats the idempotency key gets the same failure, or {@code TIMED_OUT}

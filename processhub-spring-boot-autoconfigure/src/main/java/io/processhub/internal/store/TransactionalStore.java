@@ -147,6 +147,12 @@ public interface TransactionalStore {
         void keepAliveWhile(BooleanSupplier condition);
 
         /**
+         * Return {@code false} if the database can tell that the transaction has neither
+         * written nor locked a row so far.
+         */
+        boolean mayHaveWritten();
+
+        /**
          * Keep a row from changing until the transaction ends, and return whether it
          * meets the condition. If it does not, the transaction must be rolled back.
          * Several transactions can hold this lock, and one that cannot write needs none.

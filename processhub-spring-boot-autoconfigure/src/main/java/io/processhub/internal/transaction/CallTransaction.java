@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <li>An application transaction (a <em>scope</em>) commits the pending changes if the
  * method changed something or returned within it. A change is rejected within a scope
  * that could not commit it.</li>
- * <li>A call must not change its state outside a scope that commits without it, unless
- * that scope is declared as separate.</li>
+ * <li>A call's first commit must not leave out an earlier change of its state, unless
+ * that scope is declared as separate. After a commit, a rejection would itself split the
+ * call.</li>
  * <li>The commit that completes the call consumes its <em>trigger</em>. An earlier one
  * marks a key or message as begun, so that the hub neither repeats nor forgets it.</li>
  * <li>A scope within another one, on another database, or of the advice around the method
@@ -179,7 +180,6 @@ public final class CallTransaction {
 
     public void setState(byte @Nullable [] bytes) {
         beforeChange(true);
-        rejectSplit(this.split && !isInScope());
         this.state = new Assignment<byte @Nullable []>(bytes);
     }
 
@@ -217,7 +217,7 @@ public final class CallTransaction {
     private void rejectSplit(boolean splits) {
         if (splits) {
             throw new ChildStateException(this.child, "the method '" + this.method
-                    + "' changes the state outside a writing transaction that commits without it, so a failure could store only one of them."
+                    + "' has changed the state before a writing transaction that would commit without it, so a failure could store only one of them."
                     + " Annotate the method with @Transactional. Alternatively, make that transaction read-only or, if it is meant to commit separately,"
                     + " declare it with @Transactional(propagation = REQUIRES_NEW).", null);
         }
@@ -323,6 +323,15 @@ public final class CallTransaction {
         this.returned = complete ? Progress.COMPLETE : Progress.BEGUN;
     }
 
+    /**
+     * Return whether only the SQL of the current scope decides whether its commit is a
+     * part of the call's work.
+     */
+    boolean dependsOnSql() {
+        return this.method != null && this.returned == Progress.NONE
+                && !hasChangedSince(this.savepoints.getOrDefault(this.scopes.element(), Pending.NONE));
+    }
+
     /** Return what the current scope has to write before it commits. */
     public Changes prepare() {
         Scope scope = this.scopes.element();
@@ -337,7 +346,7 @@ public final class CallTransaction {
         scope.carriesChanges = changed || isMethodsOwn(scope);
         scope.splits = this.method != null && scope.records != Progress.NONE && !scope.separate && !isMethodsOwn(scope)
                 && !(changed && this.state != null);
-        rejectSplit(scope.splits && this.state != null);
+        rejectSplit(scope.splits && this.state != null && this.committed == Committed.NOTHING);
         scope.obstacle = "that transaction is already being committed. Make the change earlier";
         return changes(scope.carriesChanges, scope.records, false);
     }

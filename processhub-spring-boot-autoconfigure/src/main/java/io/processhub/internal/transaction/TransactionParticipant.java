@@ -29,6 +29,8 @@ public final class TransactionParticipant implements TransactionSynchronization 
      */
     public static final String OTHER_DATABASE = "it is not a JDBC or JPA transaction on the hub's database. Use a transaction manager whose DataSource reaches the same server and database as the hub's (not a replica or a copy), or make the change outside the transaction";
 
+    private static final String READ_ONLY = "that transaction is read-only";
+
     private final @Nullable TransactionParticipant outer = TransactionBindings.current().participant;
 
     private final UnitOfWork unit;
@@ -38,7 +40,8 @@ public final class TransactionParticipant implements TransactionSynchronization 
     /** Whether the unit has begun with this transaction, and ends with it. */
     private final boolean ownsUnit;
 
-    private final boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    /** Whether the transaction is declared as read-only, or has ended without a write. */
+    private boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
 
     /**
      * The transaction, or {@code null} if its manager is not a bean and therefore is not
@@ -129,7 +132,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
     private @Nullable String findConnection() {
         this.connected = true;
         TransactionalStore database = this.child.database();
-        String obstacle = this.readOnly ? "that transaction is read-only" : this.child.transactionObstacle();
+        String obstacle = this.readOnly ? READ_ONLY : this.child.transactionObstacle();
         if (obstacle != null || database == null) {
             return obstacle;
         }
@@ -247,12 +250,21 @@ public final class TransactionParticipant implements TransactionSynchronization 
                     }
                 });
             }
+            if (shared != null && hasOnlyRead(shared)) {
+                this.readOnly = true;
+                this.unit.transaction().restrict(READ_ONLY);
+            }
             this.written = this.unit.writeIn(shared);
         }
         catch (TransientDataAccessException ex) {
             this.unit.writeFailed(ex);
             throw ex;
         }
+    }
+
+    /** JPA may still have to flush a transaction that is not observed. */
+    private boolean hasOnlyRead(SharedTransaction shared) {
+        return this.execution != null && this.unit.transaction().dependsOnSql() && !shared.mayHaveWritten();
     }
 
     @Override

@@ -479,6 +479,7 @@ public class UnitOfWork {
     public void suspend() {
         try {
             this.next = null;
+            warnIfSplit();
             commit(this.transaction.suspend());
             if (this.child instanceof TransactionalState state) {
                 state.reads().open(this, copy().read());
@@ -522,14 +523,18 @@ public class UnitOfWork {
      * @throws ChildStateException if the commit is not confirmed
      */
     public void finish(byte @Nullable [] reply) {
+        warnIfSplit();
+        endWith(this.transaction.finish(reply));
+    }
+
+    private void warnIfSplit() {
         if (this.transaction.isSplit() && this.transaction.hasChanges()) {
             this.child.child()
                 .checkpoints()
                 .warnOnce(this.child.child().type() + " " + this.method,
-                        "Child {} sent a message or set its alarm outside a Spring transaction of the same call, so a failure can store one without the other. Annotate the method with @Transactional, or make that transaction read-only.",
+                        "Child {} changed its state, sent a message or set its alarm outside a Spring transaction of the same call, so a failure can store one without the other. Annotate the method with @Transactional, or make that transaction read-only.",
                         this.child.key());
         }
-        endWith(this.transaction.finish(reply));
     }
 
     /**

@@ -11,7 +11,6 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 import io.processhub.ChildContext;
-import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.ChildSpecCustomizer;
 import io.processhub.HubProcess;
@@ -211,17 +210,17 @@ public final class SpringChildTypes
     @Override
     public void afterSingletonsInstantiated() {
         this.types.values().forEach(ChildType::requireProxyable);
-        this.types.values().forEach((type) -> rejectTransactionalRun(type, type.type()));
+        this.types.values().forEach((type) -> checkTransactions(type, type.type()));
         this.types.values()
             .forEach((type) -> ScopedValue
                 .where(BUILDING, new EarlyContext(ChildSpec.of("none", "none", null), null, type.stateType()))
                 .run(() -> new ChildDependencies(type.beans()).require(type.beanName())));
     }
 
-    private static void rejectTransactionalRun(ChildType type, Class<?> beanClass) {
-        if (ChildProcess.class.isAssignableFrom(beanClass) && ClassUtils
-            .isPresent("org.springframework.transaction.TransactionDefinition", ChildType.class.getClassLoader())) {
-            TransactionalRunCheck.check(type, beanClass);
+    private static void checkTransactions(ChildType type, Class<?> beanClass) {
+        if (ClassUtils.isPresent("org.springframework.transaction.TransactionDefinition",
+                ChildType.class.getClassLoader())) {
+            TransactionAttributeCheck.check(type, beanClass);
         }
     }
 
@@ -429,7 +428,7 @@ public final class SpringChildTypes
         Object bean = ScopedValue.where(BUILDING, context).call(() -> type.beans().getBean(type.beanName()));
         if (AopUtils.isAopProxy(bean) && AopUtils.getTargetClass(bean) != type.type()) {
             // The bean method has declared only a supertype.
-            rejectTransactionalRun(type, AopUtils.getTargetClass(bean));
+            checkTransactions(type, AopUtils.getTargetClass(bean));
         }
         return new BeanInstance(type, bean, context);
     }

@@ -196,7 +196,7 @@ public class Accounts {
         }
 
         @Override
-        @Transactional(propagation = Propagation.REQUIRES_NEW, noRollbackFor = RuntimeException.class)
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
         public long requiresNew(String script) throws Refused {
             return plain(script);
         }

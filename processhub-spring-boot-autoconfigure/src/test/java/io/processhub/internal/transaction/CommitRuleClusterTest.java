@@ -92,11 +92,11 @@ class CommitRuleClusterTest {
     }
 
     @Test
-    void messageThatFailsAfterATransactionalQueryIsADeadLetterAndChangesNothing() {
+    void messageThatFailsAfterATransactionIsADeadLetterAndChangesNothing() {
         Handle account = this.cluster.create("none");
         this.cluster.hub().send(account.message((a) -> {
             a.add(1);
-            a.repository().requiresNew(() -> a.jdbc().queryForList("select 1"));
+            a.repository().requiresNew(() -> a.insert(1));
             throw new IllegalStateException("halfway");
         }));
         await().until(() -> !account.inbox().contains("PENDING"));

@@ -11,8 +11,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.CallOptions;
@@ -21,6 +21,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.ChildStateException;
 import io.processhub.Concurrent;
+import io.processhub.HubEntity;
 import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.State;
@@ -52,6 +53,7 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.Assert;
 
 import static io.processhub.internal.transaction.Accounts.script;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -251,13 +253,64 @@ class WholeCommitClusterTest {
     }
 
     @Test
-    void stateCannotChangeAfterATransactionHasCommittedWithoutIt() {
+    @ExtendWith(OutputCaptureExtension.class)
+    void stateMayChangeAfterATransactionHasCommittedWithoutIt(CapturedOutput log) throws Refused {
+        Handle account = cluster.create("expiring");
+        for (long amount : List.of(1L, 2L)) {
+            account.call().plain(script((a) -> {
+                a.repository().required(() -> a.insert(amount));
+                a.add(amount);
+            }));
+        }
+        account.call().plain(script((a) -> {
+            a.repository().required(() -> a.insert(3));
+            a.add(3);
+            a.add(4);
+            a.repository().required(() -> a.insert(4));
+        }));
+        assertThat(log.getOut()).containsOnlyOnce(account.id() + " changed its state");
+        account.assertBooked(1L, 2L, 3L, 4L);
+    }
+
+    @Test
+    void receiverThatHasOnlyReadIsRetriedAndCompensated() {
+        Handle sender = cluster.create("durable");
+        Handle recovers = cluster.create("durable");
+        Handle fails = cluster.create("stateless");
+        AtomicInteger runs = new AtomicInteger();
+        cluster.hub().send(recovers.message((a) -> {
+            a.add(1);
+            a.repository().required(() -> a.jdbc().queryForList("select * from ledger"));
+            Assert.state(runs.incrementAndGet() > 1, "503");
+        }).onFailure(sender.message((a) -> a.add(-1))));
+        cluster.hub().send(fails.message((a) -> {
+            a.repository().required(() -> a.jdbc().queryForList("select * from ledger"));
+            throw new IllegalStateException("503");
+        }).onFailure(sender.message((a) -> a.add(-2))));
+        cluster.advanceUntil(() -> !recovers.inbox().contains("PENDING") && !fails.inbox().contains("PENDING"));
+        recovers.assertState(1L);
+        assertThat(fails.inbox()).containsExactly("COMPENSATED");
+        sender.awaitState(-2L);
+    }
+
+    @Test
+    void keyedCallIsRepeatedOnlyIfItHasWrittenNothing() {
         Handle account = cluster.create("durable");
-        assertThatThrownBy(() -> account.call().plain(script((a) -> {
-            a.repository().required(() -> a.insert(1));
-            a.state().set(new Accounts.Entries(List.of(1L)));
-        }))).hasMessageContaining("@Transactional").hasMessageContaining("after a commit");
-        account.assertState();
+        AtomicInteger reads = new AtomicInteger();
+        String reading = script((a) -> {
+            a.repository().required(() -> a.jdbc().queryForList("select " + reads.incrementAndGet()));
+            throw new IllegalStateException("503");
+        });
+        String writing = script((a) -> {
+            a.repository().required(() -> a.insert(a.jdbc().queryForObject("select count(*) from ledger", Long.class)));
+            throw new IllegalStateException("503");
+        });
+        for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(() -> account.keyed("read").plain(reading)).hasMessageNotContaining("after a commit");
+            assertThatThrownBy(() -> account.keyed("write").plain(writing)).hasMessageContaining("after a commit");
+        }
+        assertThat(reads).hasValue(2);
+        assertThat(account.rows()).hasSize(1);
     }
 
     @Test
@@ -278,15 +331,23 @@ class WholeCommitClusterTest {
 
     @Test
     void startupFailsIfRunWouldBeginATransaction() {
-        Consumer<Class<?>> start = (type) -> {
-            try (TestApplications applications = new TestApplications()) {
-                applications.start(List.of(Empty.class, type), "spring.datasource.url=" + H2Databases.url(),
-                        "processhub.durability.store=none");
-            }
-        };
-        assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> start.accept(TransactionalRun.class))
+        assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> startWith(TransactionalRun.class))
             .satisfies((failure) -> assertThat(failure.action()).contains("TransactionTemplate"));
-        start.accept(ExemptRun.class);
+        startWith(ExemptRun.class, CardWithoutState.class);
+    }
+
+    @Test
+    void startupFailsIfAStateWouldIgnoreNoRollbackFor() {
+        assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> startWith(Card.class))
+            .withMessageContaining("checkPin")
+            .satisfies((failure) -> assertThat(failure.action()).contains("result value"));
+    }
+
+    private static void startWith(Class<?>... types) {
+        try (TestApplications applications = new TestApplications()) {
+            applications.start(Stream.concat(Stream.of(Empty.class), Stream.of(types)).toList(),
+                    "spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=none");
+        }
     }
 
     @Test
@@ -450,6 +511,33 @@ class WholeCommitClusterTest {
         @Override
         @Transactional(propagation = Propagation.NEVER)
         public void run(ChildContext<Void> child) {
+        }
+
+    }
+
+    interface CardApi {
+
+        void checkPin(String pin);
+
+    }
+
+    @HubEntity("card-without-state")
+    static class CardWithoutState implements CardApi {
+
+        @Override
+        @Transactional(noRollbackFor = IllegalArgumentException.class)
+        public void checkPin(String pin) {
+        }
+
+    }
+
+    @HubEntity("card")
+    static class Card extends CardWithoutState {
+
+        final State<Integer> attempts;
+
+        Card(State<Integer> attempts) {
+            this.attempts = attempts;
         }
 
     }

@@ -457,6 +457,11 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         }
 
         @Override
+        public boolean mayHaveWritten() {
+            return run(SqlSession::mayHaveWritten);
+        }
+
+        @Override
         public boolean lock(ChildKey row, Expected expected) {
             this.joined.requireConfirmed();
             return run((sql) -> {

@@ -78,15 +78,20 @@ final class PostgresSession extends SqlSession {
             return exists(new Sql("savepoint processhub; ").add(query).add(" for share"));
         }
         catch (SQLException ex) {
-            if ((SqlFailure.READ_ONLY.matches(ex) || SqlFailure.FORBIDDEN.matches(ex)) && !hasWritten()) {
+            if ((SqlFailure.READ_ONLY.matches(ex) || SqlFailure.FORBIDDEN.matches(ex)) && !hasWrittenBeforeLock()) {
                 return true;
             }
             throw ex;
         }
     }
 
-    private boolean hasWritten() throws SQLException {
+    private boolean hasWrittenBeforeLock() throws SQLException {
         Sql.execute(connection(), "rollback to savepoint processhub");
+        return mayHaveWritten();
+    }
+
+    @Override
+    public boolean mayHaveWritten() throws SQLException {
         return exists(new Sql("select 1 where txid_current_if_assigned() is not null"));
     }
 

@@ -201,6 +201,11 @@ public class SqlSession {
         return exists(query.add(" for update"));
     }
 
+    /** Return {@code false} only if the transaction has certainly not written yet. */
+    public boolean mayHaveWritten() throws SQLException {
+        return true;
+    }
+
     /** Execute a statement that changes rows, and return their number. */
     public int update(Sql sql) throws SQLException {
         return this.inTransaction ? execute(sql, null) : this.guard.commit(() -> execute(sql, null));
