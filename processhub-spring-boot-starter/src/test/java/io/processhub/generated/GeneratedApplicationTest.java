@@ -2,13 +2,21 @@ package io.processhub.generated;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.processhub.generated.Plan.Sizes;
 import io.processhub.support.PostgresServer;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
+import io.processhub.test.ClusterTestKit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -17,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
+import org.springframework.jdbc.core.JdbcTemplate;
+
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
  * Runs applications that are generated from seeds, on real members and PostgreSQL. Each
@@ -96,6 +107,43 @@ class GeneratedApplicationTest {
         return LongStream.iterate(Long.getLong("processhub.first-seed", System.currentTimeMillis()), (seed) -> seed + 1)
             .takeWhile((_) -> Instant.now().isBefore(end))
             .mapToObj((seed) -> test(Plan.of(seed)));
+    }
+
+    /**
+     * Each build runs each step before and after the state, and a sample of longer
+     * methods.
+     */
+    @Test
+    void methodsInOrdinaryStylesWorkOrAreRejectedBeforeACommit() {
+        List<Style> longer = new ArrayList<>(Style.all(3));
+        Collections.shuffle(longer, new Random(Long.getLong("processhub.seed", 1)));
+        verify(Stream
+            .concat(Style.all(2).stream().filter((style) -> style.steps().contains(Style.Step.STATE)),
+                    longer.stream().limit(30))
+            .toList());
+    }
+
+    @Tag("long")
+    @Test
+    void allMethodsOfUpToThreeStepsWorkOrAreRejectedBeforeACommit() {
+        verify(Stream.of(1, 2, 3).map(Style::all).flatMap(List::stream).toList());
+    }
+
+    private static void verify(List<Style> styles) {
+        try (TestDatabase database = TestDatabase.postgres();
+                ClusterTestKit kit = TestApplications.kit(StyledApplication.class)
+                    .properties("spring.datasource.url=" + database.url(),
+                            "processhub.durability.initialize-schema=always", "spring.autoconfigure.exclude=")
+                    .start(2)) {
+            JdbcTemplate jdbc = kit.members().getFirst().bean(JdbcTemplate.class);
+            jdbc.execute("create table effects (work text primary key)");
+            List<StyleRun> runs = styles.stream().map((style) -> new StyleRun(style, kit.hub(), jdbc)).toList();
+            assertThat(runs.stream()
+                .gather(Gatherers.mapConcurrent(20, (run) -> Optional.ofNullable(catchThrowable(run::verify))))
+                .flatMap(Optional::stream)
+                .map(Throwable::toString)
+                .toList()).isEmpty();
+        }
     }
 
     private DynamicTest test(Plan plan) {
