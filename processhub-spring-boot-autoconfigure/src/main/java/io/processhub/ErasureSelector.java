@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <li>An entity that is active, in memory or in a custom store is deleted as by
  * {@code deleteEntity}. Its running message is canceled. Work that delays the deletion
  * for a minute is interrupted.</li>
- * <li>If another child is executing a selected message, the message is canceled, but its
- * work can commit. The erasure waits for it, and erases the selected messages that it
- * sends.</li>
+ * <li>If another child is then still executing a selected message, the message is
+ * canceled, but its work can commit. The erasure waits for it, and erases the selected
+ * messages that it sends.</li>
  * <li>A running message is not canceled if it is an {@code onFailure} message that stays,
  * or has one attached. The erasure waits for its outcome.</li>
  * </ul>
@@ -30,6 +30,13 @@ import org.jspecify.annotations.Nullable;
  * fail, but leaves an empty row with the ID until its entity is passivated. After a long
  * JVM pause, a member can briefly insert an empty row for a call that it had already
  * received.
+ *
+ * <h2>Messages to receivers that stay</h2>
+ * <p>
+ * An erasure of entities changes nothing until the messages that were due at its start
+ * have reached the receivers that are not selected. It fails if one of them is paused,
+ * fails permanently or makes no progress for two minutes. It deletes the entities' other
+ * messages and their dead letters without notice. An erasure of a group does not wait.
  *
  * <h2>Messages from senders that stay</h2>
  * <p>

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One erasure. Running work can store more selected data, so the passes are repeated
- * until one finds nothing. A final search after the commit timeout finds the writes that
- * no worker could report. Used by one thread.
+ * One erasure. It first lets the {@link OutgoingMessages} arrive. Running work can store
+ * more selected data, so the passes are repeated until one finds nothing. A final search
+ * after the commit timeout finds the writes that no worker could report. Used by one
+ * thread.
  */
 public final class Erasure {
 
@@ -37,7 +38,7 @@ public final class Erasure {
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     /** Outlasts a takeover or a restart of the database. */
-    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
+    static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
 
     /** One pass over a large table can take longer than the timeout. */
     private static final int MIN_STALLED_PASSES = 5;
@@ -108,6 +109,13 @@ public final class Erasure {
     /** Erase the selected data. This method blocks. */
     public ErasureResult run(ErasureRequests requests) {
         requireSupport();
+        if (this.store != null && this.selector.group() == null) {
+            new OutgoingMessages(this.selector, this.store, this.host, this.clock).awaitDelivery();
+        }
+        return erase(requests);
+    }
+
+    ErasureResult erase(ErasureRequests requests) {
         requests.whileHolding(this.selector, this::repeatPasses);
         // The work of a group is fenced by the rows of its messages.
         boolean complete = this.selector.group() != null;

@@ -2,14 +2,17 @@ package io.processhub.internal.erasure;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.internal.message.ErasedMessages;
+import io.processhub.internal.message.MessageWait;
 import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.store.StatementLimit;
+import io.processhub.internal.store.StoredMessage;
 
 /** What an erasure needs from its member. Methods may block. */
 public interface ErasureHost {
@@ -61,6 +64,9 @@ public interface ErasureHost {
     void announceWithdrawals();
 
     ErasedMessages messages();
+
+    /** Return the messages in some slots, and what each is waiting for. */
+    Map<StoredMessage, MessageWait> explain(List<String> slots);
 
     SharedTexts texts();
 

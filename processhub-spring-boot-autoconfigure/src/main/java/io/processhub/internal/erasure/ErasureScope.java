@@ -74,6 +74,14 @@ public record ErasureScope(ErasureSelector selector) implements ErasureHolds.Sel
         return !hasEntity(row.sender()) && !hasOrigin(row.json());
     }
 
+    /**
+     * Return whether a message of the selected entities is addressed to a child that
+     * stays.
+     */
+    boolean isOutgoing(ErasureStore.MessageRow row) {
+        return !senderStays(row) && !hasEntity(row.receiver()) && !keepsCompensation(row);
+    }
+
     /** Return whether a selected message has a compensation that is not selected. */
     boolean owesCompensation(ErasureStore.MessageRow row) {
         return row.compensation() != null && senderStays(row) && !hasCompensation(row.compensation());

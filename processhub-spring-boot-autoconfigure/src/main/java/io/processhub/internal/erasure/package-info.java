@@ -1,6 +1,7 @@
 /**
- * Erases entities and messages. {@link Erasure} repeats passes until one finds nothing,
- * and stores no progress. {@link ErasureScope} decides what is selected. Meanwhile
+ * Erases entities and messages. {@link Erasure} first awaits the
+ * {@link OutgoingMessages}. It then repeats passes until one finds nothing, and stores no
+ * progress. {@link ErasureScope} decides what is selected. Meanwhile
  * {@link ErasureRequests} makes all workers hold back the selected messages, and report
  * those that are running.
  * <p>

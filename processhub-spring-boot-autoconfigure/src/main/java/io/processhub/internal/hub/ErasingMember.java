@@ -4,7 +4,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +20,8 @@ import io.processhub.ProcessHubException;
 import io.processhub.internal.erasure.ErasureHost;
 import io.processhub.internal.mailbox.HubCommand;
 import io.processhub.internal.message.ErasedMessages;
+import io.processhub.internal.message.MessageDelivery;
+import io.processhub.internal.message.MessageWait;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.Withdrawal;
@@ -24,6 +29,7 @@ import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.runtime.WorkKind;
 import io.processhub.internal.store.StatementLimit;
+import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.type.ChildTypes;
 
 /**
@@ -142,6 +148,16 @@ record ErasingMember(HubRun run, ChildTypes types, Cluster cluster, StatementLim
     @Override
     public void announceWithdrawals() {
         this.run.hosting().delivery().cancellations().announce(Withdrawal.ANY);
+    }
+
+    @Override
+    public Map<StoredMessage, MessageWait> explain(List<String> slots) {
+        MessageDelivery delivery = this.run.hosting().delivery();
+        List<StoredMessage> messages = delivery.requireDatabase().messages().findAll(slots);
+        Iterator<MessageWait> waits = delivery.inspector().explain(messages).iterator();
+        Map<StoredMessage, MessageWait> explained = new LinkedHashMap<>();
+        messages.forEach((message) -> explained.put(message, waits.next()));
+        return explained;
     }
 
     @Override

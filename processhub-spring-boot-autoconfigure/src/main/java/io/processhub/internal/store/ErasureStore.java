@@ -92,11 +92,12 @@ public interface ErasureStore {
     /**
      * What identifies a row of the message table, and whom it concerns.
      *
+     * @param dueAt when a message is due, or 0 if it has no delay
      * @param json the {@link StoredMessage#context() context} of a message, or the
      * content of a pause
      */
-    record MessageRow(RowKind kind, long readyAt, long sequence, String slot, String id, String sender, String receiver,
-            @Nullable String compensation, String json, String method, int attempts) {
+    record MessageRow(RowKind kind, long readyAt, long dueAt, long sequence, String slot, String id, String sender,
+            String receiver, @Nullable String compensation, String json, String method, int attempts) {
     }
 
     /**

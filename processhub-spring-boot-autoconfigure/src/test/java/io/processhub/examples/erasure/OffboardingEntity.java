@@ -15,8 +15,8 @@ public class OffboardingEntity implements Offboarding {
 
     @Override
     public void erase(String tenant) {
-        this.hub.erase(ErasureSelector.ofPrefix(tenant + "/")).join();
         this.hub.erase(ErasureSelector.ofGroup(tenant)).join();
+        this.hub.erase(ErasureSelector.ofPrefix(tenant + "/")).join();
     }
 
 }

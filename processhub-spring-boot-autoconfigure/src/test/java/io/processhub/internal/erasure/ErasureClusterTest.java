@@ -34,9 +34,12 @@ import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static io.processhub.internal.erasure.Chats.MARKER;
@@ -64,12 +67,13 @@ class ErasureClusterTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "postgres", "mysql" })
-    void erasedTenantLeavesNoTraceAndOthersLoseNothing(String vendor) {
+    @ExtendWith(OutputCaptureExtension.class)
+    void erasedTenantLeavesNoTraceAndOthersLoseNothing(String vendor, CapturedOutput log) {
         try (SmallSizes _ = SmallSizes.inJvm(Map.of("EntityEraser.PAGE", 2, "MessageSearch.PAGE", 10,
                 "MessageSearch.WINDOW", 500, "KeyTable.PURGE_SIZE", 1));
                 TestDatabase database = vendor.equals("mysql") ? TestDatabase.mySql() : TestDatabase.postgres();
                 AccountCluster cluster = new AccountCluster(database.url(), List.of(Chats.class),
-                        "processhub.messages.max-attempts=1");
+                        "processhub.messages.max-attempts=1", "logging.level.io.processhub.internal.erasure=info");
                 FinalSearch _ = FinalSearch.withoutWait()) {
             ProcessHubTemplate hub = cluster.hub();
             JdbcTemplate jdbc = cluster.jdbc();
@@ -89,7 +93,7 @@ class ErasureClusterTest {
             assertThat(get(local.previewErasure(ErasureSelector.ofPrefix(TENANT))).entities()).isEqualTo(9);
 
             CompletableFuture<ErasureResult> group = hub.erase(ErasureSelector.ofGroup(TENANT));
-            ErasureResult entities = eraseWhileTheProviderAnswers(hub, jdbc);
+            ErasureResult entities = eraseWhileTheProviderAnswers(hub, log);
 
             assertThat(get(group)).isEqualTo(new ErasureResult(0, 2, 2));
             assertThat(entities.entities()).isEqualTo(10);
@@ -364,15 +368,13 @@ class ErasureClusterTest {
         await().until(() -> hub.messagePauses().size() == 3);
     }
 
-    /** The late answer creates its chat again. */
-    private static ErasureResult eraseWhileTheProviderAnswers(ProcessHubTemplate hub, JdbcTemplate jdbc) {
+    /** The erasure awaits the provider's work, and then finds its answer to the chat. */
+    private static ErasureResult eraseWhileTheProviderAnswers(ProcessHubTemplate hub, CapturedOutput log) {
         chat(hub, TENANT + "slow").ask(MARKER, 0);
         await().until(Chats.slowWork::hasQueuedThreads);
         CompletableFuture<ErasureResult> erasure = hub.erase(ErasureSelector.ofPrefix(TENANT));
         try {
-            await().until(() -> jdbc.queryForList("select child_key from PROCESSHUB_ENTITY", String.class)
-                .stream()
-                .noneMatch((key) -> key.contains(TENANT + "idle")));
+            await().until(() -> log.getOut().contains("to children that stay (messages: 1)"));
             assertThat(erasure).isNotDone();
         }
         finally {

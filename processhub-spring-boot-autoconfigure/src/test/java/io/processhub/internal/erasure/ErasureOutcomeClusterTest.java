@@ -10,6 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -88,7 +90,7 @@ class ErasureOutcomeClusterTest {
         this.database = TestDatabase.postgres();
         this.cluster = new AccountCluster(this.database.url(),
                 List.of(Chats.class, RunnerEntity.class, Incidents.class, WebMember.AuditRecorder.class),
-                "logging.level.io.processhub.internal.hub=info");
+                "logging.level.io.processhub.internal.hub=info", "logging.level.io.processhub.internal.erasure=info");
         this.hub = this.cluster.hub();
     }
 
@@ -139,6 +141,80 @@ class ErasureOutcomeClusterTest {
             this.hub.resumeMessages(chats);
         }
         assertWrites("refunded", 60);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "entity", "prefix" })
+    @ExtendWith(OutputCaptureExtension.class)
+    void dueMessagesReachTheReceiversThatStay(String kind, CapturedOutput log) {
+        String leaves = "pays-" + kind;
+        String stays = "paid-" + kind;
+        Semaphore busy = new Semaphore(0);
+        AtomicInteger received = new AtomicInteger();
+        call(leaves, (own) -> {
+            own.send(run(stays, (_) -> busy.acquireUninterruptibly()));
+            IntStream.range(0, 9)
+                .forEach((i) -> own.send(run(stays, (_) -> received.incrementAndGet()).named("n" + i)));
+            own.send(run(stays, (_) -> received.addAndGet(100)).after(LATER));
+        });
+        await().until(busy::hasQueuedThreads);
+        try (FinalSearch _ = FinalSearch.withoutWait();
+                Traffic _ = new Traffic((i) -> call("other", (own) -> own.send(write("other-" + i % 3))))) {
+            CompletableFuture<ErasureResult> erasure = this.hub.erase(selector(kind, "runner", leaves));
+            await().until(() -> log.getOut().contains("to children that stay (messages: 10)") || this.cluster.jdbc()
+                .queryForList("select id from PROCESSHUB_MESSAGE where receiver like ?", "%" + stays)
+                .size() < 10);
+            busy.release();
+
+            assertThat(get(erasure).messages()).as("the delayed message").isOne();
+        }
+        assertThat(received).hasValue(9);
+        assertThat(rows()).doesNotContain(leaves);
+    }
+
+    @Test
+    void pausedMessageFailsTheErasureUntilItsGroupIsErased() {
+        this.hub.pauseMessages(MessageSelector.ofGroup("debtor"));
+        await().until(() -> this.cluster.kit().members().getLast().hub().messagePauses().size() == 1);
+        chat(this.hub, "debtor/chat").write("text");
+        AtomicReference<String> id = new AtomicReference<>();
+        call("debtor/1", (own) -> id.set(own.send(write("creditor").inGroup("debtor"))));
+
+        assertThatThrownBy(() -> erase(ErasureSelector.ofPrefix("debtor/")))
+            .hasStackTraceContaining(id.get() + " from '@entity/runner/debtor/1'")
+            .hasStackTraceContaining("PAUSE");
+        assertThat(chat(this.hub, "debtor/chat").read().writes()).isOne();
+
+        erase(ErasureSelector.ofGroup("debtor"));
+        erase(ErasureSelector.ofPrefix("debtor/"));
+        assertThat(rows()).doesNotContain("debtor");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    @ExtendWith(OutputCaptureExtension.class)
+    void failingMessageFailsTheErasure(boolean permanently, CapturedOutput log) {
+        String leaves = "bounces-" + permanently;
+        AtomicReference<String> id = new AtomicReference<>();
+        call(leaves, (own) -> id.set(own.send(run("rejects", (_) -> {
+            throw new IllegalStateException("expected");
+        }))));
+        await().until(() -> this.cluster.jdbc()
+            .queryForObject("select attempts from PROCESSHUB_MESSAGE where id = ?", Integer.class, id.get()) == 1);
+        CompletableFuture<ErasureResult> erasure = this.hub.erase(ErasureSelector.ofPrefix(leaves));
+        await().until(() -> log.getOut().contains(leaves + "' waits for the delivery") || erasure.isDone());
+        if (permanently) {
+            this.cluster.advanceUntil(erasure::isDone);
+        }
+        else {
+            Time.advance(Duration.ofMinutes(3));
+        }
+
+        assertThatThrownBy(() -> get(erasure))
+            .hasStackTraceContaining("has erased nothing, because the message " + id.get())
+            .hasStackTraceContaining(permanently ? "failed permanently" : "RETRY");
+        this.cluster.advanceUntil(() -> rows().contains("DEAD"));
+        erase(ErasureSelector.ofPrefix(leaves));
     }
 
     @Test

@@ -267,7 +267,7 @@ class ErasureSimulationTest {
         }
 
         MessageRow listed() {
-            return new MessageRow(this.kind, 0, 0, this.message.slot(), this.message.id(), this.message.sender(),
+            return new MessageRow(this.kind, 0, 0, 0, this.message.slot(), this.message.id(), this.message.sender(),
                     this.message.call().receiver(), null, this.message.context(), "work()", 0);
         }
 
@@ -365,7 +365,7 @@ class ErasureSimulationTest {
         }
 
         ErasureResult eraseEntities(ErasureSelector selector) {
-            return new Erasure(selector, this.host, NO_ENTITIES, this.store).run(this.requests);
+            return new Erasure(selector, this.host, NO_ENTITIES, this.store).erase(this.requests);
         }
 
         private void attempt(int passes) {

@@ -210,13 +210,13 @@ final class MessageSearch {
 
     private List<MessageRow> read(SqlSession session, Sql from) throws SQLException {
         Sql sql = new Sql(session.dialect().byIndex() + "select queue, ready_at, seq, slot, id, sender, receiver,"
-                + " compensation, case when status = 'PAUSE' then args else context end, method, attempts")
+                + " compensation, case when status = 'PAUSE' then args else context end, method, attempts, due_at")
             .add(from)
             .add(" order by queue, ready_at, seq" + session.dialect().limit(PAGE.get()));
         return session.query(sql,
                 (row) -> new MessageRow(Objects.requireNonNull(this.kinds.decode(row.getString(1))), row.getLong(2),
-                        row.getLong(3), row.getString(4), row.getString(5), row.getString(6), row.getString(7),
-                        row.getString(8), row.getString(9), row.getString(10), row.getInt(11)));
+                        row.getLong(12), row.getLong(3), row.getString(4), row.getString(5), row.getString(6),
+                        row.getString(7), row.getString(8), row.getString(9), row.getString(10), row.getInt(11)));
     }
 
     private static void deliver(List<MessageRow> page, List<Search> searches) {
