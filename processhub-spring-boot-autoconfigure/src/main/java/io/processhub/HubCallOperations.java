@@ -267,9 +267,9 @@ public interface HubCallOperations {
      * A later call finds a new entity. The deletion succeeds even if the entity does not
      * exist or cannot be activated. Its pending and failed messages to itself are deleted
      * too. The deletion waits for the caller's due messages, and fails if one remains
-     * after the timeout. All other messages remain, and activate the entity again. To
-     * remove them as well, use {@link #erase}. Like any call, the deletion first
-     * activates an inactive entity.
+     * after the timeout. The caller is the current child, servlet request or thread. All
+     * other messages remain, and activate the entity again. To remove them as well, use
+     * {@link #erase}. Like any call, the deletion first activates an inactive entity.
      * <p>
      * If an entity deletes itself in a call, message, alarm or listener, the future
      * completes at once. The deletion is then the last change that this work commits. In
@@ -320,11 +320,13 @@ public interface HubCallOperations {
      * In a writing Spring transaction, the erasure begins after the commit, as a
      * {@linkplain HubChildOperations#stopAll stop} does.
      * <p>
-     * A worker (a member that can run children) erases in batches, until it finds nothing
-     * more. Running work of a selected entity is interrupted if it does not end within
-     * about a minute. If another child is executing a selected message, the erasure
-     * cancels it and waits for it. No other selected message begins. A later call or
-     * message creates a new entity, so stop all traffic first, except for reads.
+     * An erasure of entities first waits until their due messages have reached the
+     * receivers that stay. A worker (a member that can run children) then erases in
+     * batches, until it finds nothing more. Running work of a selected entity is
+     * interrupted if it does not end within about a minute. If another child is executing
+     * a selected message, the erasure cancels it and waits for it. No other selected
+     * message begins. A later call or message creates a new entity, so stop all traffic
+     * first, except for reads.
      * <p>
      * A pending message from a sender that stays is given up, and its
      * {@link HubMessage#onFailure onFailure} message is sent. With a database, an erasure
@@ -338,8 +340,9 @@ public interface HubCallOperations {
      * for further rules.
      * @param selector what to erase
      * @return a future that completes when nothing selected remains. It fails if the
-     * store does not support the selector, if the hub stops, if a missing member could
-     * still store selected data, or after at least two minutes without progress.
+     * store does not support the selector, if a due message to a receiver that stays
+     * cannot be delivered, if the hub stops, if a missing member could still store
+     * selected data, or after at least two minutes without progress.
      * @throws IllegalArgumentException if no member has the entity type, or the ID is too
      * long
      * @throws ProcessHubException if this member is not running or has no quorum, or if

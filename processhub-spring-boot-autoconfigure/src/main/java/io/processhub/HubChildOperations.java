@@ -159,12 +159,11 @@ public interface HubChildOperations {
      * still follows the commit. A reactive transaction rejects the stop.
      * <p>
      * Within the transaction, a later call, message or immediate start for that child
-     * throws an {@link IllegalStateException}, and so does a stop after a message that is
-     * due. After the commit, the thread's operations on that child wait for the stop.
+     * throws an {@link IllegalStateException}. After the commit, the caller's operations
+     * on that child wait for the stop.
      * <p>
-     * A stop waits for the caller's committed messages to the children. If one is still
-     * due after 10 seconds, the future fails, and no child is stopped. If the database is
-     * down, each child has a {@link ChildError.NotStored}.
+     * A stop does not wait for messages. Those that remain are retried and then given up,
+     * like any message to a child that does not exist.
      * <p>
      * With the {@code jdbc} store, no instance of a child can commit its {@link State},
      * or SQL in a transaction with it, after the stop is acknowledged. With a custom

@@ -318,9 +318,10 @@ public final class HubMessage {
      * more group. The limits per group do not apply to those messages, and work with or
      * without an overall limit.
      * <p>
-     * Outside a child, a thread's messages keep their order only within a group.
-     * Otherwise, groups and priorities affect the order only under a limit. Without one,
-     * messages can still wait for each other, because the hub paces backlogs.
+     * Outside a child, the messages of a servlet request or a thread keep their order
+     * only within a group. Otherwise, groups and priorities affect the order only under a
+     * limit. Without one, messages can still wait for each other, because the hub paces
+     * backlogs.
      * @param group the group, at most 512 characters
      * @return the modified copy
      * @throws IllegalArgumentException if the group is blank or too long

@@ -38,6 +38,8 @@ public final class DatabaseEndpoint implements AutoCloseable {
 
     private final AtomicLong responseBytes = new AtomicLong();
 
+    private final AtomicLong requests = new AtomicLong();
+
     private volatile Host host;
 
     private volatile @Nullable Host alternate;
@@ -161,6 +163,7 @@ public final class DatabaseEndpoint implements AutoCloseable {
             }
             this.resumed.join();
             this.responseBytes.addAndGet((from instanceof LateStream) ? count : 0);
+            this.requests.addAndGet((from instanceof LateStream) ? 0 : 1);
             to.getOutputStream().write(buffer, 0, count);
         }
         if (!target.vanished().get()) {
@@ -177,6 +180,11 @@ public final class DatabaseEndpoint implements AutoCloseable {
     /** Return how many connections have been opened. */
     public int connections() {
         return this.connections.get();
+    }
+
+    /** Return about how many round trips the clients have begun. */
+    public long requests() {
+        return this.requests.get();
     }
 
     /** Return how many bytes the database has sent. */

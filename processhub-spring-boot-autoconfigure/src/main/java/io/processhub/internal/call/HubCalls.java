@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
@@ -293,13 +294,37 @@ public final class HubCalls implements ChildClient.Caller {
      */
     public CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method, @Nullable Object[] args,
             Duration timeout, @Nullable String idempotencyKey) {
+        return call(key, method, args, timeout, idempotencyKey, this.lanes::add);
+    }
+
+    /**
+     * Make a call without arguments, but send it only after a condition has been met. It
+     * has the current thread's context, and takes part in that thread's deadlock
+     * detection.
+     * @param condition must complete within about the timeout; its failure fails the call
+     */
+    public CompletableFuture<@Nullable Object> callAfter(Supplier<CompletableFuture<Void>> condition, ChildKey key,
+            ChildClient.Signature method, Duration timeout) {
+        return call(key, method, new Object[0], timeout, null, (call) -> condition.get().whenComplete((_, failure) -> {
+            if (failure != null) {
+                call.future().completeExceptionally(failure);
+            }
+            else {
+                this.lanes.add(call);
+                this.job.wake();
+            }
+        }));
+    }
+
+    private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,
+            @Nullable Object[] args, Duration timeout, @Nullable String idempotencyKey, Consumer<OutgoingCall> way) {
         this.gate.run();
         String problem = (method != MERGE) ? this.routes.findEncodingProblem(key) : null;
         if (problem != null) {
             return CompletableFuture.failedFuture(new ChildCallException(key, Reason.NOT_SERIALIZABLE,
                     "child '" + key + "': the ID is invalid, because " + problem, null, true, false));
         }
-        return call(key, method, args, timeout, this.routes.isLocal(key), null, idempotencyKey, this.lanes::add);
+        return call(key, method, args, timeout, this.routes.isLocal(key), null, idempotencyKey, way);
     }
 
     private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,

@@ -23,7 +23,9 @@ import io.processhub.MessageSelector;
 import io.processhub.ProcessHubOperations;
 import io.processhub.StateWatch;
 import io.processhub.StoredEntities;
+import io.processhub.internal.call.HubCalls;
 import io.processhub.internal.mailbox.HubCommand;
+import io.processhub.internal.message.DueMessages;
 import io.processhub.internal.message.PauseSet;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.query.TypedEntities;
@@ -124,12 +126,17 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
             return CompletableFuture.allOf();
         }
         Duration timeout = Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT);
-        return this.hub.remove("delete", List.of(key), timeout,
-                () -> call(key, DELETE, new Object[0], timeout, null).thenAccept((_) -> {
-                }),
-                (reason) -> CompletableFuture
-                    .failedFuture(new ChildCallException(key, ChildCallException.Reason.OVERLOADED,
-                            "child '" + key + "': the entity was not deleted. " + reason, null, true, false)));
+        DueMessages messages = cannotReceiveMessages(EntityKeys.type(key)) ? null
+                : this.hub.run().hosting().sender().dueMessagesTo(key);
+        return this.hub.order()
+            .delete(key, messages != null, timeout, () -> delete(key, messages, timeout).thenAccept((_) -> {
+            }));
+    }
+
+    private CompletableFuture<@Nullable Object> delete(ChildKey entity, @Nullable DueMessages messages,
+            Duration timeout) {
+        return (messages == null) ? call(entity, DELETE, new Object[0], timeout, null)
+                : callsTo(entity).callAfter(() -> messages.handled(timeout), entity, DELETE, timeout);
     }
 
     @Override
@@ -257,7 +264,7 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
         if (bean == null) {
             return isKnownElsewhere(type) ? null : "no member has the type '" + type + "'";
         }
-        if ((this.types.stateType(type) != null) ? !this.types.isDurable(type) : this.types.surelyHasState(type)) {
+        if (cannotReceiveMessages(type)) {
             return "the state of type '" + type
                     + "' cannot be committed together with a message. Make the type durable, and give it a State if it implements Handover or AlarmListener";
         }
@@ -265,8 +272,20 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
                 : ChildMethods.of(bean).missing(method);
     }
 
+    /**
+     * Return whether a local type has a state that cannot be committed with a message.
+     */
+    private boolean cannotReceiveMessages(String type) {
+        return this.types.beanType(type) != null && ((this.types.stateType(type) != null) ? !this.types.isDurable(type)
+                : this.types.surelyHasState(type));
+    }
+
     private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,
             @Nullable Object[] args, Duration timeout, @Nullable String idempotencyKey) {
+        return callsTo(key).call(key, method, args, timeout, idempotencyKey);
+    }
+
+    private HubCalls callsTo(ChildKey key) {
         HubRun run = this.hub.run();
         if (EntityKeys.isEntity(key)) {
             // Start accepting children now. An ApplicationRunner that calls an entity
@@ -274,7 +293,7 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
             // runner to return.
             run.participation().takeChildren();
         }
-        return run.calls().call(key, method, args, timeout, idempotencyKey);
+        return run.calls();
     }
 
     private ChildKey entityKey(Class<?> api, String id, CallOptions options) {

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -245,16 +244,6 @@ public final class LocalHub implements Hub {
         return new OperationOrder(this.hubId);
     }
 
-    /**
-     * Stop or delete children once the caller's messages to them have been handled.
-     * @param rejection creates the result from the reason if the database is unavailable
-     */
-    <T> CompletableFuture<T> remove(String verb, List<ChildKey> keys, Duration timeout,
-            Supplier<CompletableFuture<T>> work, Function<String, CompletableFuture<T>> rejection) {
-        CompletableFuture<Optional<String>> delivered = this.run.hosting().sender().delivered(keys, timeout);
-        return order().remove(verb, keys, timeout, delivered, () -> delivered.join().map(rejection).orElseGet(work));
-    }
-
     /** Set the lifecycle that starts and stops this hub and its sources. */
     void setLifecycle(HubLifecycle lifecycle) {
         this.lifecycle = lifecycle;
@@ -309,9 +298,7 @@ public final class LocalHub implements Hub {
     public CompletableFuture<StopResult> stop(List<ChildKey> keys) {
         EntityRequests requests = this.run.hosting().entityRequests();
         requests.locator().gate().requireChanges();
-        CompletableFuture<StopResult> result = remove("stop", keys, Requests.TIMEOUT, () -> requests.stop(keys),
-                (reason) -> CompletableFuture.completedFuture(new StopResult(Map.of(),
-                        keys.stream().<ChildError>map((key) -> new ChildError.NotStored(key, reason)).toList())));
+        CompletableFuture<StopResult> result = order().stop(keys, Requests.TIMEOUT, () -> requests.stop(keys));
         return guard(result, keys::contains, "stop()");
     }
 

@@ -104,10 +104,11 @@ public interface MessageStore {
     @Nullable StoredMessage findIn(Lane lane);
 
     /**
-     * Return the ID of any due message from a sender to one of some receivers. A thread's
-     * messages count whatever their group. This method may scan the inboxes.
+     * Return the ID of any due message from a sender to a receiver. The messages of a
+     * caller outside a child count whatever their group. Concurrent calls share a query,
+     * which may scan the inboxes.
      */
-    @Nullable String findFrom(String sender, List<ChildKey> receivers, long now);
+    @Nullable String findFrom(String sender, ChildKey receiver, long now);
 
     /** Count a receiver's due messages, up to a limit. */
     int countDue(ChildKey receiver, long now, int limit);

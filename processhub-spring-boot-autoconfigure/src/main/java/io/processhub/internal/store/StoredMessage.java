@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slot identifies the row: the ID, or a hash of the receiver and the name, which
  * has a suffix in the {@link #runningCopy() running copy}
- * @param sender the sending child, or a unique text for a thread outside a child; the
+ * @param sender the sending child, or a unique text for a caller outside a child; the
  * messages of one sender keep their order
  * @param compensation the {@link Invocation} to send if this message fails, as JSON
  * @param context the entries that are propagated from the sender, and the hub's own
@@ -29,6 +29,12 @@ public record StoredMessage(String slot, String id, String sender, Invocation ca
 
     /** The suffix of a running copy's slot. */
     public static final String RUNNING = "+run";
+
+    /** Begins the name of a sender that is not a child. */
+    public static final String CALLER_PREFIX = "@caller/";
+
+    /** The length of such a name, without the suffix for a group. */
+    public static final int CALLER_LENGTH = 78;
 
     /** Create a message that has no lane yet. */
     public StoredMessage(String slot, String id, String sender, Invocation call, @Nullable String compensation,

@@ -6,14 +6,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,11 +32,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Defers operations until their transactions commit, and keeps a thread's operations on
+ * Defers operations until their transactions commit, and keeps a caller's operations on
  * one child in order.
  * <p>
  * An operation that is requested in a transaction or its callbacks is pending until it
- * has completed. The thread's next operation on that child follows it. If that would have
+ * has completed. The caller's next operation on that child follows it. If that would have
  * to wait for a transaction that it does not itself depend on, it throws.
  */
 public record OperationOrder(String hubId) {
@@ -53,15 +51,15 @@ public record OperationOrder(String hubId) {
 
     private enum Kind {
 
-        START, REMOVAL, HELD_REMOVAL, ERASURE, MESSAGE, CHECKPOINT
+        START, REMOVAL, HELD_DELETION, ERASURE, MESSAGE, CHECKPOINT
 
     }
 
     /**
      * Selects a caller's operations of one kind. An erasure of many has no child.
      *
-     * @param caller a thread or, for a removal that waits for a child's messages, that
-     * child, because each of its calls has a new thread
+     * @param caller one of the {@link CallerNames} or, for a deletion that waits for a
+     * child's messages, that child, because each of its calls has a new thread
      */
     private record Line(Object caller, String hubId, Kind kind, @Nullable String child) {
     }
@@ -70,24 +68,32 @@ public record OperationOrder(String hubId) {
     public <T> CompletableFuture<T> start(List<ChildKey> children, boolean afterCommit, Duration timeout,
             Supplier<CompletableFuture<T>> work) {
         Operation start = new Operation(() -> "start " + children, afterCommit ? deferring(true) : List.of());
-        children.forEach((child) -> start.follow(child, Kind.START, Kind.REMOVAL, Kind.HELD_REMOVAL));
+        children.forEach((child) -> start.follow(child, Kind.START, Kind.REMOVAL, Kind.HELD_DELETION));
         return start.submit(lines(Kind.START, children), timeout, work);
     }
 
     /**
-     * Stop or delete children, after the commit of any writing transaction.
-     * @param delivered completes when the caller's committed messages have been handled,
-     * or with the reason why that is unknown
+     * Stop children, after the commit of any writing transaction. A stop does not follow
+     * messages, because none of them can start a child.
      */
-    public <T> CompletableFuture<T> remove(String verb, List<ChildKey> children, Duration timeout,
-            CompletableFuture<Optional<String>> delivered, Supplier<CompletableFuture<T>> work) {
-        Operation removal = new Operation(() -> verb + " " + children, deferring(false));
-        children.forEach((child) -> removal.follow(child, Kind.MESSAGE, Kind.START, Kind.REMOVAL, Kind.HELD_REMOVAL));
-        if (delivered.state() == Future.State.SUCCESS && delivered.resultNow().isEmpty()) {
-            return removal.submit(lines(Kind.REMOVAL, children), timeout, work);
-        }
-        removal.earlier.add(delivered.thenAccept((outage) -> outage.ifPresent(removal::logFailure)));
-        return removal.submit(lines(Kind.HELD_REMOVAL, children), timeout, work);
+    public <T> CompletableFuture<T> stop(List<ChildKey> children, Duration timeout,
+            Supplier<CompletableFuture<T>> work) {
+        Operation stop = new Operation(() -> "stop " + children, deferring(false));
+        children.forEach((child) -> stop.follow(child, Kind.START, Kind.REMOVAL, Kind.HELD_DELETION));
+        return stop.submit(lines(Kind.REMOVAL, children), timeout, work);
+    }
+
+    /**
+     * Delete an entity, after the commit of any writing transaction.
+     * @param held whether the work first waits for the caller's messages, so that a later
+     * operation could overtake it even outside a transaction
+     */
+    public <T> CompletableFuture<T> delete(ChildKey entity, boolean held, Duration timeout,
+            Supplier<CompletableFuture<T>> work) {
+        Operation deletion = new Operation(() -> "delete '" + entity + "'", deferring(false));
+        deletion.follow(entity, Kind.MESSAGE, Kind.START, Kind.REMOVAL, Kind.HELD_DELETION);
+        deletion.isHeld = held;
+        return deletion.submit(List.of(line(held ? Kind.HELD_DELETION : Kind.REMOVAL, entity)), timeout, work);
     }
 
     /**
@@ -116,7 +122,7 @@ public record OperationOrder(String hubId) {
     public void awaitTurn(ChildKey child, Duration timeout) {
         if (!pending.isEmpty()) {
             Operation call = new Operation(() -> "call '" + child + "'", List.of());
-            call.follow(child, Kind.START, Kind.REMOVAL, Kind.HELD_REMOVAL);
+            call.follow(child, Kind.START, Kind.REMOVAL, Kind.HELD_DELETION);
             call.followErasures(child, null);
             call.awaitEarlier(timeout);
         }
@@ -125,14 +131,14 @@ public record OperationOrder(String hubId) {
     /**
      * Store a message, once nothing pending can remove it. It does not have to follow a
      * start, because it waits for its receiver.
-     * @param awaitsDelivery whether a removal in the same call or transaction would
+     * @param awaitsDelivery whether a deletion in the same call or transaction would
      * overtake it
      */
     public void send(StoredMessage message, boolean awaitsDelivery, Runnable store) {
         ChildKey child = message.receiver();
         Supplier<String> action = () -> "send a message to '" + child + "'";
         Operation send = new Operation(action, List.of());
-        send.follow(child, Kind.REMOVAL, Kind.HELD_REMOVAL);
+        send.follow(child, Kind.REMOVAL, Kind.HELD_DELETION);
         send.followErasures(child, message);
         send.awaitEarlier(SEND_TIMEOUT);
         store.run();
@@ -153,8 +159,8 @@ public record OperationOrder(String hubId) {
     }
 
     private Line line(Kind kind, @Nullable ChildKey child) {
-        ThreadContext.Identity sender = (kind == Kind.HELD_REMOVAL) ? ThreadContext.current().identity() : null;
-        return new Line((sender != null) ? sender.key() : Thread.currentThread(), this.hubId, kind,
+        ThreadContext.Identity sender = (kind == Kind.HELD_DELETION) ? ThreadContext.current().identity() : null;
+        return new Line((sender != null) ? sender.key() : CallerNames.current(), this.hubId, kind,
                 Objects.toString(child, null));
     }
 
@@ -174,7 +180,11 @@ public record OperationOrder(String hubId) {
 
         private BiPredicate<ChildKey, @Nullable StoredMessage> erases = (_, _) -> false;
 
+        private final Thread thread = Thread.currentThread();
+
         private boolean isMessage;
+
+        private boolean isHeld;
 
         private final AtomicBoolean left = new AtomicBoolean();
 
@@ -200,7 +210,7 @@ public record OperationOrder(String hubId) {
 
         void followErasures(ChildKey child, @Nullable StoredMessage message) {
             Stream<Line> single = ((message != null) ? message.parties() : Stream.of(child.value()))
-                .map((party) -> new Line(Thread.currentThread(), hubId(), Kind.ERASURE, party));
+                .map((party) -> new Line(CallerNames.current(), hubId(), Kind.ERASURE, party));
             Stream.concat(Stream.of(line(Kind.ERASURE, null)), single)
                 .forEach((key) -> pending.computeIfPresent(key, (_, line) -> {
                     line.stream().filter((other) -> other.erases.test(child, message)).forEach(this::follow);
@@ -210,13 +220,18 @@ public record OperationOrder(String hubId) {
 
         private void follow(Operation other) {
             if (other.isMessage) {
-                // The message has not been committed, so the removal cannot await it.
+                // The message has not been committed, so the deletion cannot await it.
                 throw new IllegalStateException("Cannot " + this.action.get() + ", because that would overtake the"
                         + " request to " + other.action.get() + " in the same call or transaction. Let the receiver"
-                        + " stop or delete itself when it has handled the message.");
+                        + " delete itself when it has handled the message.");
             }
             for (TransactionScope transaction : other.transactions) {
                 if (transaction.isOpen() && !this.transactions.contains(transaction)) {
+                    if (other.thread != this.thread) {
+                        // Another thread of the same child has not committed its request
+                        // yet.
+                        return;
+                    }
                     throw new IllegalStateException("Cannot " + this.action.get()
                             + ", because this thread's request to " + other.action.get()
                             + " takes effect only after the commit of a transaction that is"
@@ -248,9 +263,11 @@ public record OperationOrder(String hubId) {
                 Supplier<CompletableFuture<T>> work) {
             if (this.transactions.isEmpty() && this.earlier.isEmpty()) {
                 CompletableFuture<T> result = work.get();
-                if (!result.isDone() && UnitOfWork.HAS_TRANSACTIONS && ThreadTransactions.isPresent()) {
+                if (!result.isDone()
+                        && (this.isHeld || (UnitOfWork.HAS_TRANSACTIONS && ThreadTransactions.isPresent()))) {
                     enter(lines);
-                    this.done = result.handle((_, _) -> leave(lines));
+                    this.done = result.handle((_, failure) -> (this.isHeld && failure != null)
+                            ? fail(lines, result, failure) : leave(lines));
                 }
                 return result;
             }
@@ -289,14 +306,10 @@ public record OperationOrder(String hubId) {
             Throwable cause = (failure instanceof CompletionException)
                     ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
             if (!(cause instanceof CancellationException) && !this.isMessage) {
-                logFailure(FailureText.withRoot(cause));
+                // The caller may ignore the future.
+                log.warn("Hub {}: Failed to {}: {}", hubId(), this.action.get(), FailureText.withRoot(cause));
             }
             return result.completeExceptionally(cause);
-        }
-
-        /** Log a failure, because the caller may ignore the future. */
-        void logFailure(String reason) {
-            log.warn("Hub {}: Failed to {}: {}", hubId(), this.action.get(), reason);
         }
 
         private void enter(List<Line> lines) {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -117,8 +116,7 @@ class PausedBacklogClusterTest {
                 .forEach((i) -> hub.send(HubMessage.toChild(Inbox.class, "feed", (inbox) -> inbox.receive(i))));
             await().until(() -> countedAsPaused(members.context(hub)) == 120);
 
-            // A stop by the sending thread would wait for its paused messages.
-            CompletableFuture.supplyAsync(() -> hub.stopAll(List.of("feed")).join()).join().orThrow();
+            hub.stopAll(List.of("feed")).join().orThrow();
             hub.startAll(List.of(ChildSpec.of("feed", "second", null))).join().orThrow();
             await().untilAsserted(() -> assertThat(DELIVERED).hasSize(120));
         }

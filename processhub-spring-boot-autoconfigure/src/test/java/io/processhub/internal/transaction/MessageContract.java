@@ -118,8 +118,8 @@ abstract class MessageContract {
 
     @ParameterizedTest
     @ValueSource(strings = { "plain", "named", "group" })
-    void stopFollowsTheMessagesOfItsThread(String style) {
-        Handle to = this.cluster.create("ordinary");
+    void deletionFollowsTheMessagesOfItsThread(String style) {
+        Handle to = this.cluster.create("serial");
         AtomicInteger handled = new AtomicInteger();
         for (int i = 0; i < 5; i++) {
             HubMessage message = to.message((_) -> handled.incrementAndGet());
@@ -129,7 +129,7 @@ abstract class MessageContract {
                 default -> message;
             });
         }
-        this.hub.stop(to.id()).join().orThrow();
+        to.delete();
         assertThat(handled).hasValue(5);
         assertThat(to.inbox()).doesNotContain("PENDING");
     }

@@ -1,14 +1,13 @@
 package io.processhub.internal.transaction;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.ErasureSelector;
+import io.processhub.ProcessHubException;
 import io.processhub.internal.erasure.ErasureScope;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.store.StoredMessage;
@@ -17,8 +16,6 @@ import io.processhub.support.H2Databases;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -59,19 +56,13 @@ class OperationOrderTest {
     }
 
     @ExtendWith(OutputCaptureExtension.class)
-    @ParameterizedTest
-    @ValueSource(booleans = { false, true })
-    void removalThatTheDatabasePreventsIsLogged(boolean knownAtOnce, CapturedOutput output) {
-        CompletableFuture<Optional<String>> delivered = new CompletableFuture<>();
-        if (knownAtOnce) {
-            delivered.complete(Optional.of("no connection"));
-        }
-        CompletableFuture<Void> result = this.order.remove("stop", List.of(ChildKey.of("feed")), Duration.ofDays(1),
-                delivered, CompletableFuture::allOf);
-        delivered.complete(Optional.of("no connection"));
-        result.join();
-
-        assertThat(output).containsOnlyOnce("Failed to stop [feed]: no connection");
+    @Test
+    void heldDeletionThatFailsIsLogged(CapturedOutput output) {
+        CompletableFuture<Void> work = new CompletableFuture<>();
+        CompletableFuture<Void> result = this.order.delete(ChildKey.of(OTHER), true, Duration.ofDays(1), () -> work);
+        work.completeExceptionally(new ProcessHubException("no connection"));
+        assertThat(result).isCompletedExceptionally();
+        assertThat(output).containsOnlyOnce("Failed to delete '" + OTHER + "'").contains("no connection");
     }
 
     private void erase(ErasureSelector selector) {

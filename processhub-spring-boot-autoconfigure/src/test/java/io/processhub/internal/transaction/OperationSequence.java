@@ -202,7 +202,11 @@ final class OperationSequence {
             case DELETE -> this.hub.deleteEntity(Accounts.Account.class, child.entityId(),
                     CallOptions.defaults().withEntityType("durable"));
             case ERASE -> this.hub.erase(ErasureSelector.ofEntity("durable", child.entityId()));
-            case STOP -> this.hub.stop(child.id());
+            case STOP -> {
+                // A stop does not wait for messages, so a later start could receive them.
+                awaitDelivery(child);
+                yield this.hub.stop(child.id());
+            }
             case START, START_AFTER_COMMIT -> this.hub.startAll(List.of(ChildSpec.of(child.id(), "ordinary", null)),
                     StartOptions.defaults().afterCommit(operation == Operation.START_AFTER_COMMIT));
         };

@@ -49,6 +49,8 @@ final class JdbcMessageStore implements MessageStore {
 
     private final JdbcPauseStore pauses;
 
+    private final SenderSearch senders;
+
     private final Map<Integer, SharedRequests<InboxRead, Map<String, List<StoredMessage>>>> inboxReads = new ConcurrentHashMap<>();
 
     private record InboxRead(String inbox, long now) {
@@ -61,6 +63,7 @@ final class JdbcMessageStore implements MessageStore {
         this.writer = new MessageWriter(executor, this.table, this.withdrawals);
         this.listings = new MessageListings(executor, this.table);
         this.cleanup = new MessageCleanup(this.table);
+        this.senders = new SenderSearch(executor, this.table);
         this.pauses = new JdbcPauseStore(executor, table, hubId, this.table.kinds().queue(RowKind.PAUSE));
     }
 
@@ -223,20 +226,8 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     @Override
-    public @Nullable String findFrom(String sender, List<ChildKey> receivers, long now) {
-        List<String> found = this.executor.execute((session) -> {
-            List<String> ids = new ArrayList<>();
-            for (List<ChildKey> part : session.split(receivers, (_) -> 0)) {
-                Sql sql = new Sql("select id from " + this.table.name() + " where ")
-                    .in("inbox", part.stream().map(this.table::inbox).toList())
-                    .add(" and due_at <= ? and (sender = ? or sender like '@caller/%' and sender like ?)", now, sender,
-                            sender + "/%")
-                    .add(session.dialect().limit(1));
-                ids.addAll(MessageTable.query(session, sql, (row) -> row.getString(1)));
-            }
-            return ids;
-        });
-        return found.isEmpty() ? null : found.getFirst();
+    public @Nullable String findFrom(String sender, ChildKey receiver, long now) {
+        return this.senders.findDue(sender, receiver, now);
     }
 
     @Override
