@@ -104,15 +104,24 @@ public interface ChildContext<A extends @Nullable Object> {
      * runs as a call does, but its arguments are not copied.
      * <ul>
      * <li>The client's thread waits until the callback has committed. A method that
-     * returns a {@code CompletionStage} does not wait, and its stage completes then.</li>
+     * returns a {@code CompletionStage} waits only while 16 callbacks are queued, and its
+     * stage completes after the commit. It never waits within a call or a transaction of
+     * this child.</li>
      * <li>A callback that throws or is rejected fails this instance, and no later one
      * runs. A standby rejects callbacks. As after a call, the next one may begin while a
      * stage that the method has returned is incomplete.</li>
-     * <li>Once this instance is stopping, callbacks that have not begun fail with a
-     * {@link ChildCallException}. None reaches another instance.</li>
+     * <li>In a planned stop, callbacks are accepted until {@code run} or
+     * {@link ChildLifecycle#onDeactivate()} has returned, and run before the instance
+     * ends. One that throws then ends the callbacks, but is no failure. After two thirds
+     * of the grace period, a failure or a lost lease, callbacks that have not begun fail
+     * with a {@link ChildCallException}. None reaches another instance.</li>
+     * <li>If a callback waits for a minute in which none begins, this instance fails. The
+     * limit is at least twice {@code processhub.calls.blocked-after}, and waits for the
+     * hub's database do not count.</li>
      * <li>A waiting callback from within a call or a transaction of this child runs at
-     * once, and commits or fails with it. Callbacks can overlap {@code run} and
-     * {@link ChildLifecycle#onActivate()}.</li>
+     * once, and commits or fails with it. If it changes the {@link State}, that code must
+     * read it again before it sets it. Callbacks can overlap {@code run} and the methods
+     * of {@link ChildLifecycle}.</li>
      * <li>A default method that the child does not override runs in the client.</li>
      * </ul>
      * A call or callback must not wait for the client's thread, which may be waiting for

@@ -18,6 +18,9 @@ import io.processhub.internal.type.ChildTypes;
 import io.processhub.restart.ExitReason;
 import org.slf4j.Logger;
 
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.util.ClassUtils;
+
 /**
  * Connects a child's bean to its state, transactions, passivation and alarm, and closes
  * the state and the bean when the child ends. It runs on the child's main thread. An
@@ -77,7 +80,8 @@ record BeanLifecycle(Incarnation child, ChildHost host) {
             handover.offer(this.host.outputs().stateOffers());
         }
         boolean entity = this.child.idleTimeout() != null;
-        if (entity && initialized && !(reason instanceof ExitReason.Completed)
+        // A passivation has exported the state, but callbacks may have run since.
+        if (entity && initialized && (!(reason instanceof ExitReason.Completed) || this.child.hasFinishedCallbacks())
                 && this.child.state() instanceof HandoverBinding handover) {
             guarded("exportState", handover::export);
         }
@@ -102,9 +106,29 @@ record BeanLifecycle(Incarnation child, ChildHost host) {
         }
     }
 
-    void destroy(ChildTypes.Instance instance, boolean initialized) {
-        if (initialized && !instance.hasRun() && instance.bean() instanceof ChildLifecycle lifecycle) {
-            guarded("onDeactivate", lifecycle::onDeactivate);
+    /**
+     * Invoke {@code onDeactivate}, and return whether the bean overrides it. Only then
+     * can it have closed its client.
+     */
+    boolean deactivate(ChildTypes.Instance instance) {
+        if (instance.hasRun() || !(instance.bean() instanceof ChildLifecycle lifecycle)) {
+            return false;
+        }
+        guarded("onDeactivate", lifecycle::onDeactivate);
+        return ClassUtils.getMethod(AopProxyUtils.ultimateTargetClass(lifecycle), "onDeactivate")
+            .getDeclaringClass() != ChildLifecycle.class;
+    }
+
+    /** Let a deactivated bean connect again, because its move has failed. */
+    void reactivate(ChildTypes.Instance instance) throws Exception {
+        try (Execution _ = this.child.enter(Kind.LIFECYCLE, "onActivate")) {
+            ((ChildLifecycle) instance.bean()).onActivate();
+        }
+    }
+
+    void destroy(ChildTypes.Instance instance, boolean active) {
+        if (active) {
+            deactivate(instance);
         }
         try (Execution _ = this.child.enter(Kind.LIFECYCLE, "its destroy methods")) {
             PrewarmedBeans.destroy(this.child.key(), instance);

@@ -207,10 +207,15 @@ public final class ExecutionState implements StateOwner {
         return this.fenced || this.lease.isExpired() || isLimited();
     }
 
+    /** Return whether the incarnation was fenced, or was stopped at once. */
+    boolean isRevoked() {
+        return this.fenced || this.aborted;
+    }
+
     /** Return the status of the claim, without waiting for a renewal. */
     ClaimStatus claimStatus() {
         boolean expired = this.lease.isExpired();
-        if (this.fenced || this.aborted || isLimited() || (expired && !isRunning())) {
+        if (isRevoked() || isLimited() || (expired && !isRunning())) {
             return ClaimStatus.REVOKED;
         }
         return expired ? ClaimStatus.UNCONFIRMED : ClaimStatus.HELD;

@@ -118,7 +118,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     /** Why the child has to end, if it has missed a heartbeat or a callback. */
     private volatile ExitReason.@Nullable Failed failure;
 
-    private @Nullable Callbacks callbacks;
+    private volatile @Nullable Callbacks callbacks;
+
+    /** Whether {@code onDeactivate} has run early, while callbacks could still commit. */
+    private boolean deactivated;
 
     /** Created on first use, so that it costs a running child no memory. */
     private volatile @Nullable EntityRetirement retirement;
@@ -242,6 +245,16 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     @Override
     public boolean isActive() {
         return this.context.isActive();
+    }
+
+    @Override
+    public boolean holdsClaim() {
+        return this.executionState.holdsClaim();
+    }
+
+    @Override
+    public boolean mayBeFenced() {
+        return this.executionState.mayBeFenced();
     }
 
     @Override
@@ -390,14 +403,29 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     private synchronized Callbacks callbacks(ChildTypes.Instance instance) {
-        if (this.callbacks == null) {
-            this.callbacks = new Callbacks(this, this.mailbox, instance.bean(), ChildMethods.of(instance.type()),
+        Callbacks current = this.callbacks;
+        if (current == null) {
+            current = new Callbacks(this, this.mailbox, instance.bean(), ChildMethods.of(instance.type()),
                     this.context.spec().shutdown(), this::callbackFailed);
+            this.callbacks = current;
         }
-        return this.callbacks;
+        return current;
+    }
+
+    /** Return whether callbacks could run after the child was asked to end. */
+    boolean hasFinishedCallbacks() {
+        Callbacks connected = this.callbacks;
+        return connected != null && connected.hasFinished();
     }
 
     private void callbackFailed(Throwable cause) {
+        if (this.executionState.phase() != ExecutionState.Phase.RUNNING) {
+            // A closing client often reports a disconnection, to which the child responds
+            // by throwing.
+            log.debug("A callback of child {} failed while the child was ending; no later one runs.", key(), cause);
+            this.mailbox.close();
+            return;
+        }
         if (!hasFailed() && !this.executionState.hasToEnd() && !this.host.member().shutdownFlag().isShuttingDown()) {
             this.failure = failed(cause);
         }
@@ -405,11 +433,15 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         restart();
     }
 
-    /** A {@code run} method connects again, so its earlier proxies stay closed. */
+    /**
+     * A {@code run} or {@code onActivate} method connects again, so its earlier proxies
+     * stay closed.
+     */
     private void resumeCallbacks() {
         Callbacks continued;
         synchronized (this) {
-            this.callbacks = (this.initialized != null && !this.initialized.hasRun()) ? this.callbacks : null;
+            this.callbacks = (this.initialized != null && !this.initialized.hasRun() && !this.deactivated)
+                    ? this.callbacks : null;
             continued = this.callbacks;
         }
         Optional.ofNullable(continued).ifPresent((kept) -> kept.resume(this.mailbox));
@@ -491,11 +523,12 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.lifecycleNotifier.stopping();
         if (orderly) {
             this.executionState.stop(deferredInterrupt());
+            this.mailbox.closeForCalls();
         }
         else {
             this.executionState.stop();
+            this.mailbox.close();
         }
-        this.mailbox.close();
         this.roles.close();
         this.acting.interrupt();
         begin();
@@ -523,7 +556,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     /** Stop accepting calls, because the child has been signaled to pause. */
     void frozen(ChildMailbox of) {
         this.lifecycleNotifier.stopping();
-        of.close();
+        of.closeForCalls();
         begin();
     }
 
@@ -644,9 +677,13 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * Serve a child that has no {@code run} method: open its mailbox, or handle a request
      * to pause or end.
      */
-    private @Nullable ExitReason serve(ChildTypes.Instance instance, boolean resumed) throws InterruptedException {
-        ExitReason reason = resumed ? returned(null) : null;
+    private @Nullable ExitReason serve(ChildTypes.Instance instance, boolean resumed) throws Exception {
+        ExitReason reason = resumed ? returned(instance, null) : null;
         while (reason == null) {
+            if (this.deactivated) {
+                new BeanLifecycle(this, this.host).reactivate(instance);
+                this.deactivated = false;
+            }
             if (this.executionState.phase() == ExecutionState.Phase.RUNNING) {
                 this.mailbox.open(instance.bean(), ChildMethods.of(instance.type()));
                 activate();
@@ -654,7 +691,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
                     return null;
                 }
             }
-            reason = returned(null);
+            reason = returned(instance, null);
         }
         return reason;
     }
@@ -700,7 +737,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         BeanLifecycle lifecycle = new BeanLifecycle(this, this.host);
         lifecycle.closeState(reason, this.initialized != null, this.executionState);
         if (instance != null) {
-            lifecycle.destroy(instance, this.initialized != null);
+            lifecycle.destroy(instance, this.initialized != null && !this.deactivated);
         }
         this.acting.releaseFence();
     }
@@ -725,7 +762,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             catch (Throwable ex) {
                 thrown = ex;
             }
-            ExitReason reason = returned(thrown);
+            ExitReason reason = returned(instance, thrown);
             if (reason != null) {
                 return reason;
             }
@@ -736,13 +773,24 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * Handle the return of the {@code run} method.
      * @return the exit reason, or {@code null} if the child resumes
      */
-    private @Nullable ExitReason returned(@Nullable Throwable thrown) throws InterruptedException {
-        Duration grace = this.executionState.timeLeft(this.context.spec().shutdown());
+    private @Nullable ExitReason returned(ChildTypes.Instance instance, @Nullable Throwable thrown)
+            throws InterruptedException {
+        long deadline = Time.after(this.executionState.timeLeft(this.context.spec().shutdown()));
         this.executionState.returned();
         ExitReason reason = reason(thrown);
+        Callbacks connected = this.callbacks;
+        boolean notified = false;
+        if (connected != null) {
+            notified = !(reason instanceof ExitReason.Failed) && closeClient(instance, connected, deadline);
+            this.mailbox.end(Time.since(deadline).negated());
+            Throwable loss = connected.loss();
+            // A child has not done its work if an event that it has accepted is missing.
+            reason = (loss != null && reason instanceof ExitReason.Completed && instance.hasRun()) ? reason(loss)
+                    : reason;
+        }
         endRun(reason);
-        this.mailbox.end(grace);
-        boolean notified = endWork();
+        this.mailbox.end(Time.since(deadline).negated());
+        notified |= endWork();
         if (this.executionState.phase() != ExecutionState.Phase.FROZEN || !freezing().handOverOrResume()) {
             return reason;
         }
@@ -754,6 +802,27 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             this.roles.resumeWork();
         }
         return null;
+    }
+
+    /**
+     * In a planned stop, invoke the remaining methods in which the child may close its
+     * client, and then finish its callbacks. Otherwise, those methods run after the state
+     * is closed.
+     * @return whether the child was notified of the end of its active role
+     */
+    private boolean closeClient(ChildTypes.Instance instance, Callbacks connected, long deadline) {
+        this.mailbox.closeForCalls();
+        if (!this.mailbox.runsCallbacks() || this.executionState.isRevoked()) {
+            return false;
+        }
+        if (!this.mailbox.awaitCalls(Time.since(deadline).negated())) {
+            this.mailbox.end(Duration.ZERO);
+            return false;
+        }
+        boolean notified = endWork();
+        this.deactivated = this.initialized != null && new BeanLifecycle(this, this.host).deactivate(instance);
+        connected.finish();
+        return notified;
     }
 
     private boolean endWork() {

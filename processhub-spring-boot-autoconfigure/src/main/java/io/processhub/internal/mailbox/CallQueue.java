@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -34,6 +35,8 @@ final class CallQueue {
     private Set<String> ids = Collections.emptySet();
 
     private long bytes;
+
+    private int callbacks;
 
     /**
      * The {@link Time#nanos()} at which the queue is next scanned for expired calls.
@@ -67,8 +70,16 @@ final class CallQueue {
             String id = call.id();
             this.ids = (id != null) ? LazyCollections.with(this.ids, id) : this.ids;
             this.entries.add(new Entry(call, id, size));
+            this.callbacks += (call instanceof Callback) ? 1 : 0;
         }
         return rejection;
+    }
+
+    /** Add a callback whatever the limits, because its client waits instead. */
+    void addLast(Callback callback) {
+        this.entries = isEmpty() ? new ArrayDeque<>(2) : this.entries;
+        this.entries.add(new Entry(callback, null, 0));
+        this.callbacks++;
     }
 
     /** Add a message ahead of all calls, whatever the limits. */
@@ -125,7 +136,19 @@ final class CallQueue {
     }
 
     @Nullable MailboxWork firstCallback() {
-        return this.entries.stream().map(Entry::call).filter(Callback.class::isInstance).findFirst().orElse(null);
+        return (this.callbacks == 0) ? null
+                : this.entries.stream().map(Entry::call).filter(Callback.class::isInstance).findFirst().orElse(null);
+    }
+
+    void remove(MailboxWork call) {
+        for (Iterator<Entry> iterator = this.entries.iterator(); iterator.hasNext();) {
+            Entry entry = iterator.next();
+            if (entry.call() == call) {
+                iterator.remove();
+                release(entry);
+                return;
+            }
+        }
     }
 
     void removeFirst() {
@@ -134,6 +157,7 @@ final class CallQueue {
 
     private void release(Entry entry) {
         count(-entry.bytes());
+        this.callbacks -= (entry.call() instanceof Callback) ? 1 : 0;
         String id = entry.id();
         this.ids = (id != null) ? LazyCollections.without(this.ids, id) : this.ids;
     }

@@ -27,13 +27,14 @@ final class CallbackExecution extends MailboxExecution {
     @Override
     protected void beginUnit() {
         began(this.callee.owner().gate().child().begin(operation(), this.callee.isConcurrent(), null));
-        if (Callbacks.returnsStage(this.callback.target())) {
+        if (this.callback.returnsStage()) {
             unit().mayContinueElsewhere();
         }
     }
 
     @Override
     void invoke() throws Throwable {
+        this.callback.source().open().begin(this.callback);
         this.returned = AopUtils.invokeJoinpointUsingReflection(this.callee.bean(), this.callback.target(),
                 this.callback.args());
         unit().flush();
@@ -48,7 +49,7 @@ final class CallbackExecution extends MailboxExecution {
             this.callback.outcome().completeExceptionally(this.failure);
             this.result = outcome.failed(CallResult.Failed.of(Reason.CHILD_THREW, "it threw an exception"));
         }
-        else if (this.returned instanceof CompletionStage<?> stage && Callbacks.returnsStage(this.callback.target())) {
+        else if (this.returned instanceof CompletionStage<?> stage && this.callback.returnsStage()) {
             this.callee.awaitReply(this.callback, this.piece, stage.thenAccept(this.callback.outcome()::complete),
                     outcome);
         }
@@ -63,6 +64,9 @@ final class CallbackExecution extends MailboxExecution {
     void reply() {
         if (this.result != null) {
             this.callback.reply(this.result);
+        }
+        else {
+            this.callback.source().open().leaveMailbox(this.callback);
         }
     }
 

@@ -3,21 +3,15 @@ package io.processhub.internal.mailbox;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.Role;
 import io.processhub.internal.runtime.EventLoops;
-import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildClient;
@@ -34,29 +28,34 @@ import org.springframework.util.Assert;
  */
 public final class Callbacks {
 
+    private static final String STOPPING = "the instance is stopping";
+
     private final MailboxOwner owner;
 
     private final Object bean;
 
     private final ChildMethods methods;
 
-    private final Duration grace;
-
     private final Consumer<Throwable> onFailure;
 
-    private final Set<Callback> awaited = ConcurrentHashMap.newKeySet(1);
+    private final OpenCallbacks open = new OpenCallbacks();
 
-    private final AtomicBoolean checking = new AtomicBoolean();
+    private final CallbackTimeouts timeouts;
 
     private volatile ChildMailbox mailbox;
 
     /** Why a callback has not taken effect. No later one may run. */
     private volatile @Nullable Throwable failure;
 
+    /** The first failure of a callback that had been accepted. */
+    private volatile @Nullable Throwable loss;
+
+    private volatile boolean finished;
+
     /**
      * Create the callbacks of an instance.
      * @param grace how long the instance has to end
-     * @param onFailure fails the instance, and closes its mailbox
+     * @param onFailure closes the mailbox, and fails the instance unless it is ending
      */
     public Callbacks(MailboxOwner owner, ChildMailbox mailbox, Object bean, ChildMethods methods, Duration grace,
             Consumer<Throwable> onFailure) {
@@ -64,8 +63,16 @@ public final class Callbacks {
         this.mailbox = mailbox;
         this.bean = bean;
         this.methods = methods;
-        this.grace = grace;
+        this.timeouts = new CallbackTimeouts(this, owner, grace);
         this.onFailure = onFailure;
+    }
+
+    ChildMailbox mailbox() {
+        return this.mailbox;
+    }
+
+    OpenCallbacks open() {
+        return this.open;
     }
 
     ChildKey key() {
@@ -98,23 +105,43 @@ public final class Callbacks {
             // On the bean, it would invoke the other methods without their advice.
             return ChildClient.runDefaultLocally(proxy, method, args);
         }
-        Callback callback = new Callback(this, method, args, new CompletableFuture<>(), new CompletableFuture<>());
-        UnitOfWork unit = returnsStage(method) ? null : UnitOfWork.current();
-        if (this.failure != null || this.mailbox.isClosed()) {
-            callback.reject("the instance is stopping");
+        UnitOfWork unit = UnitOfWork.current();
+        boolean fromChild = unit != null && unit.child() == this.owner.gate().child();
+        Callback callback = new Callback(this, method, args, fromChild);
+        if (!this.mailbox.runsCallbacks()) {
+            callback.reject(STOPPING);
         }
         else if (this.owner.context().role() != Role.ACTIVE) {
             callback.reject("this replica is a standby. Call awaitActiveRole before connecting");
         }
-        else if (unit != null && unit.child() == this.owner.gate().child()) {
+        else if (unit != null && fromChild && !returnsStage(method)) {
             return runWithin(unit, method, args);
         }
-        else if (!this.mailbox.offer(List.of(callback))) {
-            callback.reject("the instance is stopping");
+        else if (!accept(callback) || !this.mailbox.offer(callback)) {
+            callback.reject(STOPPING);
         }
         // The client's continuation may call back, so it must not occupy the mailbox.
         return returnsStage(method) ? callback.result().whenCompleteAsync((_, _) -> {
         }, Threads.virtual("processhub-answer")::start) : await(callback);
+    }
+
+    private boolean accept(Callback callback) {
+        if (this.failure != null) {
+            return false;
+        }
+        this.open.add(callback);
+        this.timeouts.schedule();
+        if (this.open.tryAccept(callback)) {
+            return true;
+        }
+        warnIfEventLoop(callback);
+        return this.open.accept(callback);
+    }
+
+    private void warnIfEventLoop(Callback callback) {
+        if (!this.open.isSealed()) {
+            EventLoops.warnIfCallbackWaits(callback.target().getDeclaringClass(), callback.method());
+        }
     }
 
     /** The thread holds the mailbox or the state, so it cannot wait for its turn. */
@@ -122,64 +149,79 @@ public final class Callbacks {
         unit.ended().thenAccept((committed) -> {
             if (!committed) {
                 failed(new IllegalStateException("The work that included the callback " + method.getName()
-                        + " was rolled back or not confirmed"));
+                        + " was rolled back or not confirmed"), true);
             }
         });
         try {
-            return unit.attempts().include(() -> AopUtils.invokeJoinpointUsingReflection(this.bean, method, args));
+            return unit.include(() -> AopUtils.invokeJoinpointUsingReflection(this.bean, method, args));
         }
         catch (Throwable ex) {
-            failed(ex);
+            failed(ex, true);
             throw ex;
         }
     }
 
     /** Wait even if interrupted, because the callback would still run. */
     private @Nullable Object await(Callback callback) throws Throwable {
-        EventLoops.warnIfBlocked(callback.target().getDeclaringClass(), callback.method());
-        this.awaited.add(callback);
-        scheduleCheck(false);
+        warnIfEventLoop(callback);
         try {
             return callback.result().join();
         }
         catch (CompletionException ex) {
             throw ex.getCause();
         }
-        finally {
-            this.awaited.remove(callback);
+    }
+
+    /**
+     * Let no further callback run, because one has not taken effect.
+     * @param accepted whether it had been accepted. If it only came too late, those that
+     * were accepted before it still run.
+     */
+    void failed(Throwable cause, boolean accepted) {
+        this.failure = (this.failure != null) ? this.failure : cause;
+        this.loss = (this.loss != null || !accepted) ? this.loss : cause;
+        boolean late = !accepted && this.open.isSealed() && this.mailbox.isClosed();
+        this.open.setSealed(true);
+        if (!late && this.mailbox.runsCallbacks()) {
+            this.onFailure.accept(this.failure);
         }
     }
 
     /**
-     * A closing client may await its thread, which therefore waits for a running callback
-     * only for a part of the grace period. A timer for each callback would be slow.
+     * Accept no further callbacks, because the child has closed its client, and wait for
+     * those that were accepted. The wait ends when the mailbox rejects callbacks, which
+     * {@link CallbackTimeouts} ensures, and when the thread is interrupted.
      */
-    private void scheduleCheck(boolean stopping) {
-        if (!this.awaited.isEmpty() && this.checking.compareAndSet(false, true)) {
-            Scheduler.SHARED.after(this.grace.dividedBy(3), () -> {
-                if (stopping && this.mailbox.isClosed()) {
-                    this.awaited.forEach((running) -> running.fail(Reason.CHILD_STOPPED,
-                            "the instance is stopping, and the callback may still commit"));
-                }
-                this.checking.set(false);
-                scheduleCheck(this.mailbox.isClosed());
-            });
+    public void finish() {
+        this.finished = true;
+        this.open.setSealed(true);
+        try {
+            this.open.awaitEmpty(this.mailbox::runsCallbacks);
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
         }
     }
 
-    void failed(Throwable cause) {
-        this.failure = (this.failure != null) ? this.failure : cause;
-        if (!this.mailbox.isClosed()) {
-            this.onFailure.accept(this.failure);
-        }
+    public boolean hasFinished() {
+        return this.finished;
+    }
+
+    /**
+     * Return why a callback that had been accepted has not taken effect, if one has not.
+     */
+    public @Nullable Throwable loss() {
+        return this.loss;
     }
 
     /** Continue after a failed move, unless the client has lost a callback to it. */
     public void resume(ChildMailbox next) {
         this.mailbox = next;
+        this.finished = false;
+        this.open.setSealed(false);
         Throwable cause = this.failure;
         if (cause != null) {
-            failed(cause);
+            failed(cause, true);
         }
     }
 

@@ -114,6 +114,10 @@ public final class ChildIdentity implements ThreadContext.Identity, ExecutionMon
         return this.key;
     }
 
+    boolean isInCallback() {
+        return this.call instanceof Callback;
+    }
+
     ExecutionMonitor monitor() {
         return this.monitor;
     }

@@ -31,7 +31,8 @@ import org.slf4j.Logger;
  * Calls wait until the incarnation has started. Each then runs on its own thread, one at
  * a time unless the child is {@link io.processhub.Concurrent}, and only while the
  * incarnation is active. When the incarnation has to stop, calls that have not started
- * are returned to their callers.
+ * are returned to their callers. In a planned stop, {@linkplain Callbacks callbacks}
+ * continue until the child has closed its client.
  * <p>
  * This class is thread-safe, and holds no lock while it invokes a callback.
  */
@@ -74,7 +75,12 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildre
     /** Whether only callbacks may run, because the bean is still being activated. */
     private boolean activating;
 
+    /** Whether all work other than callbacks is rejected. */
     private boolean closed;
+
+    private long closedAt;
+
+    private volatile boolean rejectsCallbacks;
 
     /** Whether a call or a message has been queued. */
     private boolean called;
@@ -115,11 +121,33 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildre
                     rejections.add(() -> call.fail(Reason.OVERLOADED, rejection));
                 }
             }
-            if (this.activating) {
-                startQueuedCalls();
-            }
         }
         rejections.forEach(Runnable::run);
+        return true;
+    }
+
+    /**
+     * Accept a callback. Only those that the child invokes itself can exceed the queue
+     * limits, because any other client waits.
+     * @return {@code false} if callbacks are rejected
+     */
+    boolean offer(Callback callback) {
+        String rejection = null;
+        synchronized (this) {
+            if (this.rejectsCallbacks) {
+                return false;
+            }
+            if (callback.isFromChild()) {
+                rejection = accept(callback);
+            }
+            else {
+                this.waiting.addLast(callback);
+            }
+            startQueuedCalls();
+        }
+        if (rejection != null) {
+            callback.fail(Reason.OVERLOADED, rejection);
+        }
         return true;
     }
 
@@ -169,6 +197,14 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildre
             this.monitored = true;
             this.main.monitor().backlogs().add(this);
         }
+    }
+
+    ExecutionMonitor executionMonitor() {
+        return this.main.monitor();
+    }
+
+    synchronized List<Thread> runningThreads() {
+        return List.copyOf(this.running.keySet());
     }
 
     @Override
@@ -292,20 +328,23 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildre
         startQueuedCalls();
     }
 
-    /** Start as many queued calls as may run now. */
+    /**
+     * Start as many queued calls as may run now. Callbacks overtake the calls that wait
+     * for the activation or for a move, because running work may depend on them.
+     */
     synchronized void startQueuedCalls() {
         Callee opened = this.callee;
-        while (opened != null && !this.closed && (opened.isConcurrent() || isFree())) {
-            MailboxWork call = this.activating ? this.waiting.firstCallback() : this.waiting.peek();
-            if (call == null || !tryStart(call, opened, 0)) {
+        while (opened != null && runsCallbacks() && (opened.isConcurrent() || isFree())) {
+            MailboxWork call = this.activating ? null : this.waiting.peek();
+            if (call != null && tryStart(call, opened, 0)) {
+                this.waiting.removeFirst();
+                continue;
+            }
+            MailboxWork callback = this.waiting.firstCallback();
+            if (callback == null || !tryStart(callback, opened, 0)) {
                 return;
             }
-            if (this.activating) {
-                this.waiting.remove((other) -> other == call);
-            }
-            else {
-                this.waiting.removeFirst();
-            }
+            this.waiting.remove(callback);
         }
     }
 
@@ -362,10 +401,11 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildre
         catch (InterruptedException ex) {
             log.debug("The child was stopped before the call started.", ex);
         }
-        if (isClosed() || !this.owner.isActive()) {
+        boolean callback = call instanceof Callback;
+        if (callback ? !runsCallbacks() || !this.owner.holdsClaim() : isClosed() || !this.owner.isActive()) {
             // Return the queued calls to their callers too, so that they do not overtake
             // this one.
-            giveBack(drain(call));
+            giveBack(drain(call, callback));
             return false;
         }
         return !call.isExpired();
@@ -382,15 +422,23 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildre
         startQueuedCalls();
     }
 
-    private synchronized List<MailboxWork> drain(@Nullable MailboxWork first) {
+    private void markClosed() {
+        this.closedAt = this.closed ? this.closedAt : Time.nanos();
         this.closed = true;
+    }
+
+    private synchronized List<MailboxWork> drain(@Nullable MailboxWork first, boolean withCallbacks) {
+        markClosed();
+        if (withCallbacks) {
+            this.rejectsCallbacks = true;
+        }
         notifyAll();
         Optional.ofNullable(this.startLatch).ifPresent(CallStartLatch::close);
         List<MailboxWork> all = new ArrayList<>();
         if (first != null) {
             all.add(first);
         }
-        all.addAll(this.waiting.remove((_) -> true));
+        all.addAll(this.waiting.remove((work) -> withCallbacks || !(work instanceof Callback)));
         return all;
     }
 
@@ -423,13 +471,15 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildre
     }
 
     /**
-     * Close the mailbox if the given condition holds and the calling task is the only
-     * work that is running, queued or awaiting a reply.
+     * Close the mailbox for calls if the given condition holds and the calling task is
+     * the only work that is running, queued or awaiting a reply.
      * @return whether the mailbox was closed
      */
     public synchronized boolean closeIfAlone(BooleanSupplier condition) {
         boolean alone = this.running.size() == 1 && !hasOpenCalls() && condition.getAsBoolean();
-        this.closed |= alone;
+        if (alone) {
+            markClosed();
+        }
         return alone;
     }
 
@@ -444,16 +494,37 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildre
                 TimeUnit.NANOSECONDS.timedWait(this, end - Time.nanos());
             }
         });
-        return drain(null);
+        return drain(null, true);
     }
 
     public synchronized boolean isClosed() {
         return this.closed;
     }
 
-    /** Reject further calls, and return those that have not started to their callers. */
+    synchronized boolean isClosedFor(Duration time) {
+        return this.closed && Time.hasPassed(this.closedAt + time.toNanos());
+    }
+
+    public boolean runsCallbacks() {
+        return !this.rejectsCallbacks;
+    }
+
+    /** Reject further work, and return what has not started to where it came from. */
     public void close() {
-        giveBack(drain(null));
+        giveBack(drain(null, true));
+    }
+
+    /** Close the mailbox for a planned stop, in which callbacks continue. */
+    public void closeForCalls() {
+        giveBack(drain(null, false));
+    }
+
+    /**
+     * Wait until only callbacks are running.
+     * @return {@code false} if the time has elapsed or the thread was interrupted
+     */
+    public boolean awaitCalls(Duration grace) {
+        return awaitQuiet(grace, () -> this.running.values().stream().allMatch(ChildIdentity::isInCallback));
     }
 
     /** Return work that has not started to where it came from. */
@@ -478,7 +549,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildre
      */
     public void end(Duration grace) {
         close();
-        if (!awaitQuiet(grace)) {
+        if (!awaitQuiet(grace, () -> this.running.isEmpty())) {
             interruptAll();
             awaitQuiet();
         }
@@ -494,10 +565,10 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildre
         return this.callee;
     }
 
-    private synchronized boolean awaitQuiet(Duration grace) {
+    private synchronized boolean awaitQuiet(Duration grace, BooleanSupplier quiet) {
         long end = Time.after(grace);
         try {
-            while (!this.running.isEmpty()) {
+            while (!quiet.getAsBoolean()) {
                 long left = end - Time.nanos();
                 if (left <= 0) {
                     return false;
@@ -508,7 +579,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog, BusyChildre
             return true;
         }
         catch (InterruptedException ex) {
-            return this.running.isEmpty();
+            return quiet.getAsBoolean();
         }
     }
 

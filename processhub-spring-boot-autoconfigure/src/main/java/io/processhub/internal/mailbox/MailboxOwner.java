@@ -19,6 +19,14 @@ public interface MailboxOwner {
     /** Return whether calls may run. May block briefly. */
     boolean isActive();
 
+    /**
+     * Return whether callbacks may run, which they do during a planned stop. May block.
+     */
+    boolean holdsClaim();
+
+    /** Return whether the claim is lost, or its lease waits for a renewal. */
+    boolean mayBeFenced();
+
     void restart();
 
     /** Return the owner of a call's transactions, or {@code null} without a database. */

@@ -35,6 +35,9 @@ import org.slf4j.Logger;
  * Quick calls therefore continue beside slow or hanging work, but a stream of slow calls
  * cannot prevent the move.
  * <p>
+ * A client's callbacks are never held back, because the running work may wait for one.
+ * The move does not wait for those that begin meanwhile, so a flood cannot prolong it.
+ * <p>
  * This class is thread-safe. It may be called with the lock of a mailbox.
  */
 public final class RunningWork implements ExecutionMonitor.Backlog {
@@ -119,6 +122,11 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
 
     /** Begin a piece of work, or return {@code null} if it has to wait for a move. */
     synchronized @Nullable Piece tryBegin(MailboxWork work, ChildMailbox mailbox) {
+        if (work instanceof Callback) {
+            Piece callback = add(new Piece(work.key(), work.method()));
+            callback.delaysMove = this.wait == null;
+            return callback;
+        }
         return admits(work, mailbox) ? add(new Piece(work.key(), work.method())) : null;
     }
 
@@ -204,9 +212,11 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
 
     private void beginRound(Wait current) {
         current.roundStart = Time.nanos();
-        current.awaited = new HashSet<>(this.running);
+        current.awaited = this.running.stream()
+            .filter((piece) -> piece.delaysMove)
+            .collect(Collectors.toCollection(HashSet::new));
         Runnable onEnded = current.onEnded;
-        if (onEnded != null && (this.running.isEmpty() || this.member.isOverdue())) {
+        if (onEnded != null && (current.awaited.isEmpty() || this.member.isOverdue())) {
             current.onEnded = null;
             onEnded.run();
         }
@@ -307,6 +317,8 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
         private long callerDeadline;
 
         private int parts = 1;
+
+        private boolean delaysMove = true;
 
         private Piece(ChildKey key, String method) {
             this.key = key;

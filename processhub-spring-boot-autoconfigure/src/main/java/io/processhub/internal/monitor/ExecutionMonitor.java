@@ -101,7 +101,7 @@ public final class ExecutionMonitor {
 
     /** Monitor an operation that is not reported before the given time has elapsed. */
     public Watch watch(ChildKey key, String operation, Duration expected) {
-        return add(new Watch(key, operation, null, expected, () -> false));
+        return add(new Watch(key, operation, Thread.currentThread(), null, expected, () -> false));
     }
 
     /**
@@ -114,7 +114,17 @@ public final class ExecutionMonitor {
     public Watch watch(ChildKey key, String operation, @Nullable Duration timeout, Runnable restart,
             BooleanSupplier progressed) {
         Duration expected = (timeout != null) ? timeout.plus(this.settings.blockedAfter()) : Duration.ZERO;
-        return add(new Watch(key, operation, restart, expected, (timeout != null) ? () -> false : progressed));
+        return add(new Watch(key, operation, Thread.currentThread(), restart, expected,
+                (timeout != null) ? () -> false : progressed));
+    }
+
+    /**
+     * Report a thread that has been blocked for some time, until the handle is closed.
+     */
+    public Watch watchBlocked(ChildKey key, String operation, Thread thread, Duration time) {
+        Watch watch = new Watch(key, operation, thread, null, Duration.ZERO, () -> false);
+        watch.since = this.clock.nanos() - time.toNanos();
+        return add(watch);
     }
 
     private Watch add(Watch watch) {
@@ -397,7 +407,7 @@ public final class ExecutionMonitor {
 
         private final @Nullable Runnable restart;
 
-        private final Thread thread = Thread.currentThread();
+        private final Thread thread;
 
         private final BooleanSupplier progressed;
 
@@ -421,11 +431,12 @@ public final class ExecutionMonitor {
         /** Whether the last check found a {@link StoreWait} outside the method. */
         private volatile boolean waitsForStore;
 
-        private Watch(ChildKey key, String operation, @Nullable Runnable restart, Duration expected,
+        private Watch(ChildKey key, String operation, Thread thread, @Nullable Runnable restart, Duration expected,
                 BooleanSupplier progressed) {
             this.blockedAfter = Math.max(ExecutionMonitor.this.settings.blockedAfter().toNanos(), expected.toNanos());
             this.key = key;
             this.operation = operation;
+            this.thread = thread;
             this.restart = restart;
             this.progressed = progressed;
         }

@@ -91,8 +91,7 @@ public final class Attempts {
         return (unit != null && unit.isCall() && !unit.attempts().running && !unit.attempts().including) ? unit : null;
     }
 
-    /** Run a client's callback within this work, which cannot commit if that throws. */
-    public @Nullable Object include(CallableOp<@Nullable Object, Throwable> callback) throws Throwable {
+    @Nullable Object include(CallableOp<@Nullable Object, Throwable> callback) throws Throwable {
         boolean before = this.including;
         this.including = true;
         try {

@@ -1,5 +1,6 @@
 package io.processhub.internal.transaction;
 
+import java.lang.ScopedValue.CallableOp;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -186,6 +187,10 @@ public class UnitOfWork {
             unit.finish(null);
             return result;
         }
+        catch (RuntimeException | Error ex) {
+            unit.undone = true;
+            throw ex;
+        }
         finally {
             unit.end();
             TransactionBindings.change((bound) -> bound.unit = current);
@@ -257,6 +262,12 @@ public class UnitOfWork {
 
     public final Attempts attempts() {
         return this.attempts;
+    }
+
+    /** Run a client's callback within this work, which cannot commit if that throws. */
+    public final @Nullable Object include(CallableOp<@Nullable Object, Throwable> callback) throws Throwable {
+        WorkingCopy shared = this.copy;
+        return this.attempts.include((shared != null) ? () -> shared.interleave(callback) : callback);
     }
 
     boolean isCall() {

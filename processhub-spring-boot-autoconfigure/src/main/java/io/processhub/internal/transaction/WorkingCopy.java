@@ -1,6 +1,8 @@
 package io.processhub.internal.transaction;
 
+import java.lang.ScopedValue.CallableOp;
 import java.util.Arrays;
+import java.util.Objects;
 
 import io.processhub.ChildStateException;
 import io.processhub.internal.json.ValueJson;
@@ -53,6 +55,19 @@ final class WorkingCopy {
      */
     private @Nullable Dropped dropped;
 
+    /**
+     * Whether the code that is running, outside its inline callbacks, has read the value.
+     */
+    private boolean seen;
+
+    /** Whether an inline callback has changed the value since that code last read it. */
+    private boolean stale;
+
+    /**
+     * A value that an inline callback has replaced, which that code may still refer to.
+     */
+    private OpenReads.@Nullable Read superseded;
+
     private record Dropped(Object value, byte[] snapshot, boolean holdsUndoneChanges) {
     }
 
@@ -76,6 +91,8 @@ final class WorkingCopy {
 
     @Nullable Object value() {
         this.hasRead = true;
+        this.seen = true;
+        this.stale = false;
         if (!this.loaded) {
             if (!this.inCall) {
                 this.state.requireNoChangeInPlace();
@@ -130,8 +147,43 @@ final class WorkingCopy {
                     "cannot be set, because the entity has deleted itself in this call. To start over, set the new value without a deletion.",
                     null);
         }
+        // A mutable value that the callback has changed in place includes that change.
+        if (this.stale && (next != this.value || this.baseline == null)) {
+            throw changedByCallback();
+        }
         assign(next, (next != null) ? this.state.encode(next) : null);
         return this;
+    }
+
+    /** Run a callback that shares this copy, but counts as another thread. */
+    @Nullable Object interleave(CallableOp<@Nullable Object, Throwable> callback) throws Throwable {
+        flush();
+        boolean wasSeen = this.seen;
+        boolean wasStale = this.stale;
+        byte[] bytes = this.source;
+        OpenReads.Read before = new OpenReads.Read(this.revision, this.value, this.baseline);
+        this.seen = false;
+        this.stale = false;
+        try {
+            Object result = callback.call();
+            flush();
+            return result;
+        }
+        finally {
+            this.seen = wasSeen;
+            this.stale = wasStale || wasSeen && !Arrays.equals(bytes, this.source);
+            if (wasSeen && !wasStale && before.value() != this.value && before.snapshot() != null) {
+                // The callback may have changed the old value before it replaced it.
+                Object old = Objects.requireNonNull(before.value());
+                this.superseded = new OpenReads.Read(this.revision, old, this.state.snapshot(old));
+            }
+        }
+    }
+
+    private ChildStateException changedByCallback() {
+        return new ChildStateException(this.state.key(),
+                "a callback has changed the state since this code read it. Read the state again after using the client.",
+                null);
     }
 
     private void assign(@Nullable Object next, byte @Nullable [] bytes) {
@@ -169,6 +221,10 @@ final class WorkingCopy {
 
     /** Record a change that was made in place. */
     void flush() {
+        if (this.superseded != null && this.superseded.value() != this.value
+                && this.state.reads().isModified(this.superseded)) {
+            throw changedByCallback();
+        }
         if (this.dropped != null
                 && !Arrays.equals(this.dropped.snapshot(), this.state.snapshot(this.dropped.value()))) {
             throw outdated();

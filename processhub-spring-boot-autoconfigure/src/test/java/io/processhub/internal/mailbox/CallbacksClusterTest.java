@@ -1,10 +1,20 @@
 package io.processhub.internal.mailbox;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.processhub.ChildCallException;
 import io.processhub.ChildContext;
 import io.processhub.ChildLifecycle;
@@ -15,21 +25,29 @@ import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.RestartPolicy;
 import io.processhub.State;
+import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.runtime.StoreWait;
+import io.processhub.internal.time.Time;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
+import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -38,6 +56,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("calls")
 @Tag("transactions")
 @Tag("supervision")
+@ExtendWith(OutputCaptureExtension.class)
 class CallbacksClusterTest {
 
     private static final Map<String, Listener> listeners = new ConcurrentHashMap<>();
@@ -107,6 +126,87 @@ class CallbacksClusterTest {
 
         await().until(() -> hub.find("c3").isEmpty());
         assertThat(listeners.get("c3")).isSameAs(listener);
+    }
+
+    @Test
+    void callbackUnderALockThatACallNeedsFailsTheInstance(CapturedOutput output) {
+        Replies replies = Session.start("x2");
+        Semaphore session = new Semaphore(1);
+        CompletableFuture<Throwable> client = CompletableFuture.supplyAsync(() -> {
+            session.acquireUninterruptibly();
+            replies.later(session::acquireUninterruptibly);
+            Throwable thrown = catchThrowable(() -> replies.now(Thread::onSpinWait));
+            session.release();
+            return thrown;
+        }, Thread::startVirtualThread);
+
+        IntStream.range(0, 30).forEach((_) -> skipSecond());
+        await().untilAsserted(
+                () -> assertThat(TestApplications.health(applications.context(hub)).getDetails().get("blocked"))
+                    .asString()
+                    .contains("callback now, which has not begun"));
+        assertThat(client).isNotDone();
+
+        await().pollInterval(Duration.ofMillis(5)).until(() -> skipSecond() && client.isDone());
+        assertThat(get(client)).isInstanceOf(ChildCallException.class);
+        assertThat(output).containsSubsequence("Child x2 counts as failed", "The client's thread", "Callbacks.await",
+                "The child's thread", "Semaphore.acquire");
+        await().until(() -> !replies.equals(Session.proxies.get("x2")));
+    }
+
+    @Test
+    @Tag("variation")
+    void childrenThatPublishToEachOtherAreReleased() {
+        Replies first = Session.start("x3");
+        Replies second = Session.start("x4");
+        Phaser both = new Phaser(2);
+        BiFunction<Replies, Replies, CompletableFuture<?>> publish = (from, to) -> from.later(() -> {
+            both.arriveAndAwaitAdvance();
+            to.now(Thread::onSpinWait);
+        }).toCompletableFuture();
+        CompletableFuture<?> published = CompletableFuture.allOf(publish.apply(first, second),
+                publish.apply(second, first));
+
+        await().pollInterval(Duration.ofMillis(5)).until(() -> skipSecond() && published.isDone());
+        assertThat(published).isCompletedExceptionally();
+    }
+
+    @Test
+    @Tag("variation")
+    void waitForTheDatabaseDoesNotCountForACallback() {
+        Replies replies = Session.start("x5");
+        CountDownLatch database = new CountDownLatch(1);
+        replies.later(() -> {
+            try (StoreWait _ = StoreWait.begin()) {
+                assertThatNoException().isThrownBy(database::await);
+            }
+        });
+        CompletionStage<?> next = replies.later(Thread::onSpinWait);
+        IntStream.range(0, 150).forEach((_) -> skipSecond());
+        database.countDown();
+        get(next);
+    }
+
+    @Test
+    void waitingCallbackOnAThreadOfNettyIsReported(CapturedOutput output) throws InterruptedException {
+        Replies replies = Session.start("x6");
+        Thread eventLoop = new DefaultThreadFactory("loop").newThread(() -> {
+            replies.later(Thread::onSpinWait);
+            replies.now(Thread::onSpinWait);
+        });
+        eventLoop.start();
+        eventLoop.join();
+        assertThat(output).contains("The callback Replies.now blocks").doesNotContain("Replies.later blocks");
+    }
+
+    /** Advance the time, and wait until the checks of the callbacks have run. */
+    private static boolean skipSecond() {
+        Time.advance(Duration.ofSeconds(1));
+        CompletableFuture<Boolean> checked = new CompletableFuture<>();
+        // The first task wakes the scheduler, and the second follows those that are due.
+        Scheduler.SHARED.after(Duration.ofDays(-1), Thread::onSpinWait);
+        Scheduler.SHARED.after(Duration.ZERO, () -> checked.complete(true));
+        return get(checked);
     }
 
     private static List<Integer> readings(String id) {
@@ -180,8 +280,44 @@ class CallbacksClusterTest {
 
     }
 
+    interface Replies {
+
+        void now(Runnable action);
+
+        CompletionStage<?> later(Runnable action);
+
+    }
+
+    @HubProcess("session")
+    record Session(ChildContext<Void> child) implements ChildLifecycle, Replies {
+
+        static final Map<String, Replies> proxies = new ConcurrentHashMap<>();
+
+        static Replies start(String id) {
+            hub.start(ChildSpec.of(id, Session.class)).join().orThrow();
+            return await().until(() -> proxies.get(id), Objects::nonNull);
+        }
+
+        @Override
+        public void onActivate() {
+            proxies.put(this.child.key().value(), this.child.self(Replies.class));
+        }
+
+        @Override
+        public void now(Runnable action) {
+            action.run();
+        }
+
+        @Override
+        public CompletionStage<?> later(Runnable action) {
+            action.run();
+            return null;
+        }
+
+    }
+
     @EnableAutoConfiguration
-    @Import({ TestApplications.Database.class, Meter.class, MeterEntity.class })
+    @Import({ TestApplications.Database.class, Meter.class, MeterEntity.class, Session.class })
     static class Application {
 
     }

@@ -7,20 +7,28 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildContext;
 import io.processhub.ChildLifecycle;
 import io.processhub.ChildProcess;
+import io.processhub.ChildStateException;
+import io.processhub.Concurrent;
 import io.processhub.Handover;
 import io.processhub.HubEntity;
 import io.processhub.HubProcess;
 import io.processhub.Role;
 import io.processhub.State;
+import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.restart.ExitReason;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ChildTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +40,7 @@ import reactor.core.publisher.Mono;
 
 import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -52,8 +61,16 @@ class CallbacksTest {
         this.kit.stop();
     }
 
+    private static ChildTestKit kitOf(Class<?> type) {
+        return type.isAnnotationPresent(HubEntity.class) ? ChildTestKit.entity(type, "d1")
+                : ChildTestKit.ofType(type, "d1", null);
+    }
+
     private Listener start() {
         this.kit.with(this.client).start();
+        if (!this.kit.isActive() && !this.client.listener.isDone()) {
+            this.kit.client(Commands.class).ping();
+        }
         return get(this.client.listener);
     }
 
@@ -72,18 +89,18 @@ class CallbacksTest {
     }
 
     @Test
-    void stagesKeepTheirOrderAndDoNotWait() {
+    void fewStagesKeepTheirOrderAndDoNotWait() {
         Listener listener = start();
         CountDownLatch gate = new CountDownLatch(1);
         CompletionStage<?> first = listener.later(0, () -> pass(gate));
-        List<CompletionStage<?>> rest = IntStream.range(1, 100)
+        List<CompletionStage<?>> rest = IntStream.range(1, 10)
             .<CompletionStage<?>>mapToObj((i) -> listener.later(i, () -> null))
             .toList();
         assertThat(first.toCompletableFuture()).isNotDone();
 
         gate.countDown();
-        get(rest.getLast().thenRun(() -> assertThatNoException().isThrownBy(() -> listener.on(100, () -> null))));
-        assertThat(this.kit.savedState()).contains(IntStream.rangeClosed(0, 100).boxed().toList());
+        get(rest.getLast().thenRun(() -> assertThatNoException().isThrownBy(() -> listener.on(10, () -> null))));
+        assertThat(this.kit.savedState()).contains(IntStream.rangeClosed(0, 10).boxed().toList());
     }
 
     @Test
@@ -116,12 +133,41 @@ class CallbacksTest {
         assertThat(this.kit.savedState()).isEmpty();
     }
 
-    @Test
-    void fullMailboxFailsTheInstance() {
+    @ParameterizedTest
+    @ValueSource(classes = { Device.class, ConcurrentDevice.class })
+    void burstOfStagesMakesTheClientWait(Class<?> type) throws Exception {
+        this.kit = kitOf(type);
         Listener listener = start();
         CountDownLatch gate = new CountDownLatch(1);
-        IntStream.rangeClosed(0, CallQueue.MAX_CALLS + 1).forEach((i) -> listener.later(i, () -> pass(gate)));
+        List<CompletionStage<?>> accepted = new CopyOnWriteArrayList<>();
+        Thread reader = Thread.startVirtualThread(
+                () -> IntStream.range(0, 200).forEach((i) -> accepted.add(listener.later(i, () -> pass(gate)))));
+        await().until(() -> accepted.size() >= 10 && !reader.getState().equals(Thread.State.RUNNABLE));
+        assertThat(accepted.size()).isLessThan(20);
+
         gate.countDown();
+        reader.join();
+        accepted.forEach(TestApplications::get);
+    }
+
+    @Test
+    void childDoesNotWaitForItsOwnProxy() throws Exception {
+        Listener listener = start();
+        get((CompletionStage<?>) listener.on(0,
+                () -> IntStream.range(1, 100)
+                    .<CompletionStage<?>>mapToObj((i) -> listener.later(i, () -> null))
+                    .toList()
+                    .getLast()));
+        assertThat(this.kit.savedState()).contains(numbers(100));
+    }
+
+    @Test
+    void childThatFillsItsOwnMailboxFails() {
+        Listener listener = start();
+        listener.later(0, () -> {
+            IntStream.rangeClosed(0, CallQueue.MAX_CALLS).forEach((i) -> listener.later(i, () -> null));
+            return null;
+        });
         assertFailed("already wait");
     }
 
@@ -133,24 +179,207 @@ class CallbacksTest {
         assertFailed("standby");
     }
 
-    @Test
-    void stopRejectsWaitingCallbacksAndLetsTheRunningOneFinish() {
+    @ParameterizedTest
+    @ValueSource(classes = { Device.class, DeviceEntity.class })
+    void stopRunsCallbacksUntilTheClientIsClosed(Class<?> type) throws Exception {
+        this.kit = kitOf(type);
         Listener listener = start();
         CountDownLatch gate = new CountDownLatch(1);
-        CompletableFuture<?> begun = new CompletableFuture<>();
-        CompletionStage<?> running = listener.later(1, () -> begun.complete(null) ? pass(gate) : null);
-        get(begun);
-        FutureTask<Object> waiting = new FutureTask<>(() -> listener.on(2, () -> null));
-        Thread thread = Thread.startVirtualThread(waiting);
-        await().until(() -> thread.getState() == Thread.State.WAITING);
+        listener.later(0, () -> pass(gate));
+        FutureTask<Object> waiting = waitingCallback(listener, 1);
+        this.client.onClose = (closing) -> {
+            gate.countDown();
+            waiting.get();
+            closing.on(2, () -> null);
+            closing.later(3, () -> null);
+            closing.later(4, () -> null);
+        };
 
-        CompletableFuture<ExitReason> end = CompletableFuture.supplyAsync(this.kit::stop, Thread::startVirtualThread);
-        assertThatThrownBy(waiting::get).hasCauseInstanceOf(ChildCallException.class);
-        gate.countDown();
-        get(running);
-        assertThat(get(end)).isInstanceOf(ExitReason.Stopped.class);
-        assertThat(this.kit.savedState()).contains(List.of(1));
+        assertThat(this.kit.stop()).isInstanceOf(ExitReason.Stopped.class);
+        assertThat(this.kit.savedState()).contains(numbers(5));
         assertThat(this.client.interruptedInClose).isFalse();
+        assertThatThrownBy(() -> listener.on(5, () -> null)).isInstanceOf(ChildCallException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = { Tally.class, TallyEntity.class })
+    void handoverIncludesTheCallbacksOfTheClosingClient(Class<?> type) {
+        this.kit = kitOf(type);
+        start();
+        this.client.onClose = (closing) -> {
+            closing.on(0, () -> null);
+            closing.later(1, () -> null);
+        };
+        if (type == Tally.class) {
+            this.kit.move();
+        }
+        else {
+            this.kit.passivate();
+        }
+        assertThat(this.kit.savedState()).contains(2);
+    }
+
+    @Test
+    void deletedEntityRejectsTheCallbacksOfTheClosingClient() throws Exception {
+        this.kit = kitOf(TallyEntity.class);
+        start().on(0, () -> null);
+        CompletableFuture<Throwable> rejection = new CompletableFuture<>();
+        this.client.onClose = (closing) -> rejection.complete(catchThrowable(() -> closing.on(0, () -> null)));
+        this.kit.delete();
+        assertThat(get(rejection)).isInstanceOf(ChildCallException.class);
+        assertThat(this.kit.savedState()).isEmpty();
+    }
+
+    @Test
+    void entityStaysDeletedIfACallbackOfTheClosingClientDeletesIt() throws Exception {
+        this.kit = kitOf(TallyEntity.class);
+        start().on(0, () -> null);
+        this.client.onClose = (closing) -> closing.on(1,
+                () -> UnitOfWork.deleteWithCurrent("test", this.client.child.key()));
+        this.kit.passivate();
+        assertThat(this.kit.savedState()).isEmpty();
+    }
+
+    @Test
+    void childConnectsAgainIfItsHandoverFailsAfterItHasClosedItsClient() throws Exception {
+        this.kit = ChildTestKit.ofType(Tally.class, "d1", null);
+        Listener first = start();
+        CompletableFuture<Listener> second = new CompletableFuture<>();
+        this.client.onConnect = second::complete;
+        this.client.exportFails = true;
+        assertThatThrownBy(this.kit::move).isInstanceOf(AssertionError.class);
+        this.client.exportFails = false;
+
+        assertThatThrownBy(() -> first.on(0, () -> null)).isInstanceOf(ChildCallException.class);
+        get(second).on(0, () -> null);
+        this.kit.move();
+        assertThat(this.kit.savedState()).contains(1);
+    }
+
+    @Test
+    void disconnectionThatTheCloseCausesEndsTheCallbacksButIsNoFailure() {
+        this.kit = ChildTestKit.ofType(Tally.class, "d1", null);
+        start();
+        List<Throwable> thrown = new CopyOnWriteArrayList<>();
+        this.client.onClose = (closing) -> {
+            thrown.add(catchThrowable(() -> closing.on(0, () -> {
+                throw new IOException("disconnected");
+            })));
+            thrown.add(catchThrowable(() -> closing.on(1, () -> null)));
+        };
+        this.kit.move();
+        assertThat(thrown).hasExactlyElementsOfTypes(IOException.class, ChildCallException.class);
+        assertThat(this.kit.awaitEnd()).isInstanceOf(ExitReason.Stopped.class);
+    }
+
+    @Test
+    void lostLeaseRejectsWaitingCallbacks() {
+        Listener listener = start();
+        CountDownLatch gate = new CountDownLatch(1);
+        listener.later(0, () -> pass(gate));
+        FutureTask<Object> waiting = waitingCallback(listener, 1);
+        Thread.startVirtualThread(this.kit::loseLease);
+        await().until(() -> !this.client.child.isActive());
+        gate.countDown();
+        assertThatThrownBy(waiting::get).hasCauseInstanceOf(ChildCallException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void runCompletesOnlyWithTheCallbacksThatWereAccepted(boolean lastFails) {
+        this.kit = ChildTestKit.ofType(Download.class, "d1", null);
+        this.client.onConnect = (listener) -> {
+            IntStream.range(0, 200).forEach((i) -> listener.later(i, () -> null));
+            listener.later(200, () -> {
+                await().pollInSameThread().until(() -> !this.client.child.isActive());
+                return lastFails ? CompletableFuture.failedStage(new IOException("broken")) : null;
+            });
+        };
+        start();
+        assertThat(this.kit.awaitEnd()).isInstanceOf(lastFails ? ExitReason.Failed.class : ExitReason.Completed.class);
+        assertThat(this.kit.savedState()).contains(numbers(lastFails ? 200 : 201));
+    }
+
+    @Test
+    @Tag("extended")
+    void floodEndsWithinTheGracePeriod() {
+        Listener listener = start();
+        this.client.reader = CompletableFuture.supplyAsync(() -> catchThrowable(() -> {
+            while (true) {
+                listener.on(0, () -> {
+                    Thread.sleep(10);
+                    return null;
+                });
+            }
+        }), Thread::startVirtualThread);
+        assertThat(this.kit.stop()).isInstanceOf(ExitReason.Stopped.class);
+        assertThat(get(this.client.reader)).isInstanceOf(ChildCallException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void inlineCallbackMakesAnEarlierReadStale(boolean update) throws Exception {
+        Listener listener = start();
+        listener.on(0, () -> null);
+        State<List<Integer>> events = this.client.events;
+        Runnable inline = () -> assertThatNoException().isThrownBy(() -> listener.on(1, () -> {
+            events.set(List.copyOf(events.get()));
+            return null;
+        }));
+        UnaryOperator<List<Integer>> change = (read) -> {
+            List<Integer> next = new ArrayList<>(read);
+            inline.run();
+            next.add(2);
+            return next;
+        };
+        this.client.onCall = () -> {
+            assertThatExceptionOfType(ChildStateException.class)
+                .isThrownBy(
+                        update ? () -> events.update(List.of(), change) : () -> events.set(change.apply(events.get())))
+                .withMessageContaining("callback");
+            events.set(Stream.concat(events.get().stream(), Stream.of(2)).toList());
+        };
+        this.kit.client(Commands.class).ping();
+        assertThat(this.kit.savedState()).contains(numbers(3));
+    }
+
+    @Test
+    void inlineCallbackSharesAValueThatIsChangedInPlace() throws Exception {
+        Listener listener = start();
+        listener.on(0, () -> null);
+        this.client.onCall = () -> {
+            List<Integer> read = this.client.events.get();
+            assertThatNoException().isThrownBy(() -> listener.on(1, () -> null));
+            read.add(2);
+            this.client.events.set(read);
+        };
+        this.kit.client(Commands.class).ping();
+        assertThat(this.kit.savedState()).contains(numbers(3));
+    }
+
+    @Test
+    void valueThatAnInlineCallbackHasReplacedCannotBeChangedInPlace() throws Exception {
+        Listener listener = start();
+        listener.on(0, () -> null);
+        this.client.onCall = () -> {
+            List<Integer> read = this.client.events.get();
+            assertThatNoException()
+                .isThrownBy(() -> listener.on(1, () -> this.client.events.update(List.of(), ArrayList::new)));
+            read.add(2);
+        };
+        assertThatThrownBy(this.kit.client(Commands.class)::ping).hasMessageContaining("callback");
+        assertFailed("rolled back");
+    }
+
+    @Test
+    void staleUpdateOutsideACallFailsTheInstanceWhoseCallbackItDrops() {
+        Listener listener = start();
+        assertThatExceptionOfType(ChildStateException.class)
+            .isThrownBy(() -> this.client.events.update(new ArrayList<>(), (_) -> {
+                assertThatNoException().isThrownBy(() -> listener.on(1, () -> null));
+                return List.of(2);
+            }));
+        assertFailed("rolled back");
     }
 
     @Test
@@ -172,7 +401,7 @@ class CallbacksTest {
     @ParameterizedTest
     @ValueSource(classes = { Device.class, DeviceEntity.class })
     void clientCallsBackBeforeConnectReturns(Class<?> type) {
-        this.kit = ChildTestKit.ofType(type, "d1", null);
+        this.kit = kitOf(type);
         this.client.onConnect = (listener) -> {
             listener.on(1, () -> null);
             FutureTask<Object> elsewhere = new FutureTask<>(() -> listener.on(2, () -> null));
@@ -243,6 +472,17 @@ class CallbacksTest {
                 (failed) -> assertThat(failed.error()).contains(cause));
     }
 
+    private static FutureTask<Object> waitingCallback(Listener listener, int event) {
+        FutureTask<Object> waiting = new FutureTask<>(() -> listener.on(event, () -> null));
+        Thread thread = Thread.startVirtualThread(waiting);
+        await().until(() -> thread.getState() == Thread.State.WAITING);
+        return waiting;
+    }
+
+    private static List<Integer> numbers(int count) {
+        return IntStream.range(0, count).boxed().toList();
+    }
+
     private static Object pass(CountDownLatch gate) throws InterruptedException {
         gate.await();
         return null;
@@ -289,15 +529,29 @@ class CallbacksTest {
         volatile Connect onConnect = (_) -> {
         };
 
+        volatile Connect onClose = (_) -> {
+        };
+
+        volatile Runnable onCall = () -> {
+        };
+
+        volatile ChildContext<?> child;
+
+        volatile State<List<Integer>> events;
+
+        volatile boolean exportFails;
+
         volatile CompletableFuture<?> reader = CompletableFuture.allOf();
 
         volatile boolean interruptedInClose;
 
         AutoCloseable connect(Listener proxy) throws Exception {
+            this.child = ChildContext.current().orElseThrow();
             this.onConnect.with(proxy);
             this.listener.complete(proxy);
             return () -> {
                 this.interruptedInClose = Thread.interrupted();
+                this.onClose.with(proxy);
                 this.reader.join();
             };
         }
@@ -313,6 +567,7 @@ class CallbacksTest {
         Receiver(State<List<Integer>> events, Client client) {
             this.events = events;
             this.client = client;
+            client.events = events;
         }
 
         @Override
@@ -338,6 +593,7 @@ class CallbacksTest {
 
         @Override
         public void ping() {
+            this.client.onCall.run();
         }
 
         @Override
@@ -371,10 +627,109 @@ class CallbacksTest {
 
     }
 
+    /** Completes once its client has delivered the events. */
+    @HubProcess("download")
+    static class Download extends Receiver implements ChildProcess<Void> {
+
+        Download(State<List<Integer>> events, Client client) {
+            super(events, client);
+        }
+
+        @Override
+        public void run(ChildContext<Void> child) throws Exception {
+            this.client.connect(child.self(Listener.class)).close();
+        }
+
+    }
+
+    /** Counts events in a field. */
+    @HubProcess("tally")
+    static class Tally implements ChildLifecycle, Handover<Integer>, Listener, Commands {
+
+        private final AtomicInteger count = new AtomicInteger();
+
+        private final ChildContext<Void> child;
+
+        private final Client client;
+
+        private AutoCloseable connection;
+
+        Tally(ChildContext<Void> child, Client client) {
+            this.child = child;
+            this.client = client;
+        }
+
+        @Override
+        public void onActivate() throws Exception {
+            this.connection = this.client.connect(this.child.self(Listener.class));
+        }
+
+        @Override
+        public void onDeactivate() throws Exception {
+            this.connection.close();
+        }
+
+        @Override
+        public Object on(int event, Callable<?> action) throws Exception {
+            Object result = action.call();
+            this.count.incrementAndGet();
+            return result;
+        }
+
+        @Override
+        public CompletionStage<?> later(int event, Callable<?> action) {
+            assertThatNoException().isThrownBy(() -> on(event, action));
+            return null;
+        }
+
+        @Override
+        public void ping() {
+        }
+
+        @Override
+        public void echo(int event, boolean callbackThrows, boolean callThrows) {
+        }
+
+        @Override
+        public Integer exportState() {
+            if (this.client.exportFails) {
+                throw new IllegalStateException("cannot move");
+            }
+            return this.count.get();
+        }
+
+        @Override
+        public void importState(Integer state) {
+            this.count.set(state);
+        }
+
+    }
+
+    @HubEntity("tally-entity")
+    static class TallyEntity extends Tally {
+
+        TallyEntity(ChildContext<Void> child, Client client) {
+            super(child, client);
+        }
+
+    }
+
+    @Concurrent
+    @HubProcess("concurrent-device")
+    static class ConcurrentDevice extends Tally {
+
+        ConcurrentDevice(ChildContext<Void> child, Client client) {
+            super(child, client);
+        }
+
+    }
+
     @HubEntity("device-entity")
     static class DeviceEntity extends Receiver implements ChildLifecycle {
 
         private final ChildContext<Void> child;
+
+        private AutoCloseable connection;
 
         DeviceEntity(State<List<Integer>> events, Client client, ChildContext<Void> child) {
             super(events, client);
@@ -383,7 +738,12 @@ class CallbacksTest {
 
         @Override
         public void onActivate() throws Exception {
-            this.client.connect(this.child.self(Listener.class));
+            this.connection = this.client.connect(this.child.self(Listener.class));
+        }
+
+        @Override
+        public void onDeactivate() throws Exception {
+            this.connection.close();
         }
 
     }

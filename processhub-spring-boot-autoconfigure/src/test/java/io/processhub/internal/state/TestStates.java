@@ -97,6 +97,16 @@ public final class TestStates {
             }
 
             @Override
+            public boolean holdsClaim() {
+                return active.getAsBoolean();
+            }
+
+            @Override
+            public boolean mayBeFenced() {
+                return false;
+            }
+
+            @Override
             public void restart() {
             }
 
