@@ -77,7 +77,8 @@ public interface Hub {
 
     /**
      * Hand over all children of this member, which then leaves the hub.
-     * @return a future that completes when no children remain on this member
+     * @return a future that completes when no children remain on this member, and the
+     * successors of active-active replicas with heartbeats have sent one or failed
      */
     CompletableFuture<Void> drain();
 

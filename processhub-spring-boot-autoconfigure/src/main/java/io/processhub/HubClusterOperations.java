@@ -30,7 +30,8 @@ public interface HubClusterOperations {
      * Hand over all children of this member to the other members, and then leave the hub.
      * The application keeps running, but lookups on this member are no longer kept up to
      * date. To rejoin, call {@link #stopHub()} and then {@link #startHub()}.
-     * @return a future that completes when no children remain on this member
+     * @return a future that completes when no children remain on this member, and the
+     * successors of active-active replicas with heartbeats have sent one or failed
      */
     CompletableFuture<Void> drain();
 

@@ -57,7 +57,8 @@ public interface MigrationStrategy {
 
     /**
      * Return the maximum time for which the old instance runs alongside the new one in a
-     * hot swap without handover.
+     * hot swap without handover. A child with heartbeats instead runs until the new
+     * instance's first heartbeat, failure or heartbeat timeout.
      * @return a positive duration; 5 seconds by default
      */
     default Duration retention() {

@@ -12,7 +12,8 @@ import io.processhub.internal.migration.MoveBatches;
  *
  * @param retention the maximum time for which the old instance keeps running while the
  * new one starts. The old instance stops as soon as the new one is running. Applies only
- * if the state is not handed over
+ * if the state is not handed over. A child with heartbeats instead runs until the new
+ * instance's first heartbeat, failure or heartbeat timeout
  * @param handsOver whether the state is handed over, in which case the two instances
  * never run at the same time
  * @param timeout how long the new owner may take to create the bean

@@ -712,7 +712,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         // start may stop the child on its previous member, so this one must be ready by
         // then.
         ChildMethods.of(instance.type());
-        this.host.signal(new CoordinatorInput.ChildUp(key(), startEpoch(), number(), this.heartbeats != null));
+        this.host.signal(new CoordinatorInput.ChildUp(key(), startEpoch(), number(),
+                this.host.types().heartbeatTimeout(type())));
     }
 
     private void openRoles(Object bean) {

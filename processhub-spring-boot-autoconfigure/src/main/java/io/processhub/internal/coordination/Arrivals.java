@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The receiving side of a migration. It creates the beans of incoming children in
  * advance. It notifies the sending member when a bean is ready, and again when the child
- * is running.
+ * is running. If the sending member waits for the child's {@linkplain Successors first
+ * heartbeat}, the second notification follows that.
  */
 final class Arrivals {
 
@@ -172,6 +173,29 @@ final class Arrivals {
         }
         else if (given) {
             this.member.membership().others().forEach((member) -> arrived(member.node(), key));
+        }
+    }
+
+    /** Postpone the notification about a running child until {@link #endConnecting}. */
+    void beginConnecting(LocalChild child) {
+        Arrival arrival = this.arrivals.get(child.key());
+        boolean prepared = arrival != null && arrival.started;
+        if (prepared) {
+            this.arrivals.remove(child.key());
+        }
+        if (prepared || child.isArriving()) {
+            child.setConnecting(true);
+        }
+    }
+
+    /**
+     * Report a child's first heartbeat or failure. All members are notified, because the
+     * one that waits may have transferred the child to another member than this one.
+     */
+    void endConnecting(LocalChild child) {
+        if (child.isConnecting()) {
+            child.setConnecting(false);
+            this.member.membership().others().forEach((member) -> arrived(member.node(), child.key()));
         }
     }
 

@@ -102,6 +102,9 @@ record ClaimDecisions(LocalMember member, LocalChildren children, MapCalls calls
             this.migration.requestMove(row, claim, owners);
         }
         else {
+            if (child != null) {
+                this.migration.onTransfer(row, claim, child, owners);
+            }
             this.claims.transferToOwner(row, claim, owners);
         }
     }

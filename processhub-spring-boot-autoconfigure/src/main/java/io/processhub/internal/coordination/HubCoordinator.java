@@ -370,7 +370,10 @@ public final class HubCoordinator {
                 this.stays = drain.stays();
                 this.handshake.change((self) -> self.withStatus(Member.Status.DRAINING));
             }
-            case CoordinatorInput.DrainTimeout drain -> this.parts.limits.stopPacingMoves(drain.timeout().dividedBy(2));
+            case CoordinatorInput.DrainTimeout drain -> {
+                this.parts.limits.stopPacingMoves(drain.timeout().dividedBy(2));
+                this.parts.migration.awaitSuccessorsFor(drain.timeout().dividedBy(2));
+            }
             case CoordinatorInput.Cordon cordon -> this.handshake.cordon(cordon.on());
             case CoordinatorInput.Weight weight -> this.handshake.change((self) -> self.withWeight(weight.weight()));
             case CoordinatorInput.PauseMoves pause -> {

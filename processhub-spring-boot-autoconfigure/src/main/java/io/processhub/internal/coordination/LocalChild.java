@@ -1,5 +1,6 @@
 package io.processhub.internal.coordination;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 
@@ -80,6 +81,11 @@ final class LocalChild {
 
     /** Whether the child has migrated here and its bean has not been created yet. */
     private boolean arriving;
+
+    /** Whether its previous member waits for its first heartbeat. */
+    private boolean connecting;
+
+    private @Nullable Duration heartbeatTimeout;
 
     private boolean relocationPending;
 
@@ -276,8 +282,24 @@ final class LocalChild {
         return this.arriving;
     }
 
-    void markUp(Instant now, boolean sendsHeartbeats) {
-        this.condition.up(now, sendsHeartbeats);
+    boolean isConnecting() {
+        return this.connecting;
+    }
+
+    void setConnecting(boolean connecting) {
+        this.connecting = connecting;
+    }
+
+    /**
+     * Return the timeout, or {@code null} if there is none or the child has never run.
+     */
+    @Nullable Duration heartbeatTimeout() {
+        return this.heartbeatTimeout;
+    }
+
+    void markUp(Instant now, @Nullable Duration heartbeatTimeout) {
+        this.condition.up(now, heartbeatTimeout != null);
+        this.heartbeatTimeout = heartbeatTimeout;
         this.overdue = false;
         this.arriving = false;
     }

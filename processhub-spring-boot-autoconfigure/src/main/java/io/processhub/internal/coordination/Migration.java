@@ -35,7 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <em>hot</em> move, the target member creates the bean first. With handover, in either
  * kind of move, the child stops, its state is saved, and its claim is transferred. In a
  * hot move without handover, the claim is transferred while the child runs. The old
- * instance then stops when the new one is up, or after the strategy's retention time.
+ * instance then stops when the new one is up, or after the strategy's retention time. If
+ * the child sends heartbeats, it stops at the new one's first heartbeat instead
+ * ({@link Successors}).
  * <p>
  * In every kind, the child first finishes its running work ({@link WorkWaits}). If a
  * member dies at any step, the member that has the claim continues.
@@ -62,6 +64,8 @@ final class Migration {
 
     private final WorkWaits work;
 
+    private final Successors successors;
+
     private final VoterCheck voters;
 
     private final StartLimits limits;
@@ -85,6 +89,7 @@ final class Migration {
         this.strategies = strategies;
         this.roles = roles;
         this.work = new WorkWaits(member, children, strategies, this.moves);
+        this.successors = new Successors(member, view, this::endRetirement);
     }
 
     /**
@@ -121,6 +126,35 @@ final class Migration {
         return isRetiring(row) && Roles.ownerWithoutClaim(row, owners) != null && this.roles.mayOverlap(row.spec());
     }
 
+    /** Record that a child's claim is about to be transferred to the next owner. */
+    void onTransfer(ChildRecord row, Claim held, LocalChild child, List<Member> owners) {
+        MemberId target = Roles.ownerWithoutClaim(row, owners);
+        if (target != null && isRetiring(row)
+                && !target.equals(Objects.requireNonNull(this.moves.find(row.key())).target())) {
+            // The voters may already have withdrawn the child from this member, so the
+            // move cannot
+            // start over. The old instance keeps running while the new target creates the
+            // bean.
+            MoveQueue.Move move = this.moves.redirect(row.key(), target);
+            this.member.later(this.strategies.migrationTimeout().plus(this.strategies.retention()),
+                    () -> retireAnyway(row.key(), move));
+        }
+        Duration timeout = child.heartbeatTimeout();
+        if (target != null && timeout != null && this.roles.overlaps(child)) {
+            this.successors.expect(row.key(), held.epoch(), target, this.strategies.migrationTimeout().plus(timeout));
+        }
+    }
+
+    /** Return whether a transferred child has yet to send its first heartbeat. */
+    boolean awaitsSuccessors() {
+        return !this.successors.isEmpty();
+    }
+
+    /** Limit the waits for heartbeats, so that a shutdown meets its deadline. */
+    void awaitSuccessorsFor(Duration time) {
+        this.successors.endWithin(time);
+    }
+
     /**
      * Record that a child has left this member. The next move waits until this child runs
      * on its target. A newly joined member is slow, and further children would be down
@@ -145,6 +179,7 @@ final class Migration {
 
     /** Cancel the move of a child that stays on this member. */
     void end(ChildKey key) {
+        this.successors.cancel(key);
         this.moves.end(key);
     }
 
@@ -160,7 +195,8 @@ final class Migration {
      */
     boolean isRetiring(ChildRecord row) {
         MoveQueue.Move move = this.moves.find(row.key());
-        return move != null && move.isRetiring(row, this.member.self());
+        return move != null && (move.isRetiring(row, this.member.self()) || move.stage() == MoveQueue.Stage.RETIRING
+                && !row.isRemoved() && this.successors.isAwaited(row.key()));
     }
 
     /**
@@ -391,20 +427,30 @@ final class Migration {
     void receive(Message.Arrived arrived) {
         for (ChildKey key : arrived.keys()) {
             this.moves.runsOn(arrived.member(), key);
-            MoveQueue.Move move = this.moves.find(key);
-            if (move != null && move.stage() == MoveQueue.Stage.RETIRING) {
-                retired(key, move);
+            if (this.successors.reported(key, arrived.member())) {
+                endRetirement(key);
             }
+        }
+    }
+
+    private void endRetirement(ChildKey key) {
+        MoveQueue.Move move = this.moves.find(key);
+        if (move != null && move.stage() == MoveQueue.Stage.RETIRING) {
+            retired(key, move);
         }
     }
 
     /**
      * Stop waiting for the new instance of a child once the strategy's retention time has
-     * elapsed. Either that instance is not up yet, or its notification was lost.
+     * elapsed. Either that instance is not up yet, or its notification was lost. A wait
+     * for its first heartbeat continues, but no longer delays other moves.
      */
     private void retireAnyway(ChildKey key, MoveQueue.Move move) {
         MemberId target = move.target();
-        if (this.moves.find(key) == move && target != null) {
+        if (this.moves.find(key) == move && this.successors.isAwaited(key)) {
+            this.moves.suspend(key);
+        }
+        else if (this.moves.find(key) == move && target != null) {
             this.moves.missed(target);
             this.moves.arrived(key);
             retired(key, move);

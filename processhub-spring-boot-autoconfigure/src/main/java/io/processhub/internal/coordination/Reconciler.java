@@ -65,7 +65,8 @@ record Reconciler(LocalMember member, LocalChildren children, Registry registry,
                     && this.children.all().allMatch((child) -> child.isStuck() || !child.phase().hasThread());
         }
         return this.requests.startHandler().isEmpty() && this.registry.calls().isEmpty() && this.member.work().isEmpty()
-                && this.postponed.isEmpty() && !this.quorum.isNeeded() && holdsNothingButStuckChildren();
+                && this.postponed.isEmpty() && !this.quorum.isNeeded()
+                && !this.localClaims.migration().awaitsSuccessors() && holdsNothingButStuckChildren();
     }
 
     /** Return whether this member's only claims are those of stuck children. */

@@ -123,8 +123,16 @@ final class Restarts {
     void up(CoordinatorInput.ChildUp signal) {
         LocalChild child = this.children.find(signal.key(), signal.epoch(), signal.incarnation());
         if (child != null) {
-            this.arrivals.up(signal.key(), child.isArriving());
-            child.markUp(this.member.now(), signal.sendsHeartbeats());
+            if (signal.heartbeatTimeout() != null && this.roles.overlaps(child)) {
+                this.arrivals.beginConnecting(child);
+            }
+            else {
+                this.arrivals.up(signal.key(), child.isArriving());
+            }
+            if (child.condition().hasSentHeartbeat()) {
+                this.arrivals.endConnecting(child);
+            }
+            child.markUp(this.member.now(), signal.heartbeatTimeout());
             if (this.starting.remove(signal.key())) {
                 this.member.work().soon(signal.key());
                 this.marks = MIN_MARKS;
@@ -140,6 +148,7 @@ final class Restarts {
         }
         else if (child != null) {
             child.condition().heartbeat();
+            this.arrivals.endConnecting(child);
             tryRecover(child);
         }
     }
@@ -177,6 +186,14 @@ final class Restarts {
             return;
         }
         this.member.work().soon(signal.key());
+        if (!(signal.reason() instanceof ExitReason.Stopped)) {
+            // The upstream may admit this instance only once the old one has
+            // disconnected.
+            if (child.isArriving() && this.roles.overlaps(child)) {
+                this.arrivals.beginConnecting(child);
+            }
+            this.arrivals.endConnecting(child);
+        }
         RestartDecision decision = child.exited(signal.reason(), borrowed, this.member.now());
         recordExit(child, signal.reason(), decision);
         ChildRecord row = this.registry.view().get(signal.key());

@@ -131,6 +131,15 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
         return this.strategies.copies(spec) == 1 || !this.strategies.hasOneActive(spec.key());
     }
 
+    /**
+     * Return whether another instance works while a moving replica's successor starts:
+     * the old one in a hot swap without handover, or another active replica.
+     */
+    boolean overlaps(LocalChild child) {
+        return mayOverlap(child.spec()) && !handsOver(child)
+                && (this.strategies.isHot() || this.strategies.copies(child.spec()) > 1);
+    }
+
     /** Return the claims whose holders have not left or died. */
     List<Claim> live(ChildRecord row) {
         return hasDepartedHolder(row)

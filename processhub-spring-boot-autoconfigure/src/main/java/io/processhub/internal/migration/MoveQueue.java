@@ -54,7 +54,9 @@ public final class MoveQueue {
 
     private final Map<ChildKey, Move> moving = new LinkedHashMap<>();
 
-    /** The moves that wait for slow work. They do not delay other moves. */
+    /**
+     * The moves that wait for slow work or a heartbeat. They do not delay other moves.
+     */
     private final Map<ChildKey, Move> suspended = new HashMap<>();
 
     /** The children whose moves were canceled while their work was held back. */
@@ -292,6 +294,18 @@ public final class MoveQueue {
         return this.away.size();
     }
 
+    /**
+     * Replace the move of a retiring child with one to another member, and return that.
+     */
+    public Move redirect(ChildKey key, MemberId target) {
+        Move move = new Move(target);
+        move.retire();
+        move.holdsWork = true;
+        this.suspended.remove(key);
+        this.moving.put(key, move);
+        return move;
+    }
+
     /** End the current attempt to move a child. */
     public void cancel(ChildKey key) {
         Move move = find(key);
@@ -310,7 +324,7 @@ public final class MoveQueue {
         return keys;
     }
 
-    /** Stop counting a move against the limits, because it waits for slow work. */
+    /** Stop counting a move against the limits, because it may wait for long. */
     public void suspend(ChildKey key) {
         arrived(key);
         this.suspended.put(key, Objects.requireNonNull(this.moving.remove(key)));

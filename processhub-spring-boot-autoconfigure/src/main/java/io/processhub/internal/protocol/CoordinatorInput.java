@@ -279,12 +279,13 @@ public sealed interface CoordinatorInput {
     /**
      * A child's bean has been created and is running.
      *
-     * @param sendsHeartbeats whether its type has a heartbeat timeout
+     * @param heartbeatTimeout that of its type, or {@code null} if it sends no heartbeats
      */
-    record ChildUp(ChildKey key, long epoch, int incarnation, boolean sendsHeartbeats) implements CoordinatorInput {
+    record ChildUp(ChildKey key, long epoch, int incarnation,
+            @Nullable Duration heartbeatTimeout) implements CoordinatorInput {
 
         public ChildUp(ChildKey key, long epoch, int incarnation) {
-            this(key, epoch, incarnation, false);
+            this(key, epoch, incarnation, null);
         }
     }
 

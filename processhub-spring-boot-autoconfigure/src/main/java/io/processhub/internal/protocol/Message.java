@@ -199,7 +199,9 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
     }
 
     /**
-     * Reports that children that were transferred to the sender are now running there.
+     * Reports that children that were transferred to the sender are now running there. If
+     * a child sends heartbeats and its move overlaps, the report follows its first
+     * heartbeat or failure.
      */
     record Arrived(MemberId member, List<ChildKey> keys) implements Message {
 

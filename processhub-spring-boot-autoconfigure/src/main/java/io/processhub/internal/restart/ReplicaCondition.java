@@ -169,6 +169,11 @@ public final class ReplicaCondition {
         return this.runningSince != null;
     }
 
+    /** Return whether the latest instance has sent a heartbeat. */
+    public boolean hasSentHeartbeat() {
+        return this.heartbeat;
+    }
+
     public void heartbeat() {
         this.heartbeat = true;
         this.heartbeatsUntil = Instant.MAX;

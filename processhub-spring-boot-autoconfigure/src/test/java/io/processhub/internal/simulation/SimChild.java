@@ -1,5 +1,7 @@
 package io.processhub.internal.simulation;
 
+import java.time.Instant;
+
 import io.processhub.ChildKey;
 import io.processhub.Claim;
 import io.processhub.Role;
@@ -35,6 +37,8 @@ final class SimChild {
     private boolean hanging;
 
     private boolean timedOut;
+
+    private Instant connectedAt = Instant.MIN;
 
     SimChild(Effect.StartChild start) {
         this.start = start;
@@ -87,6 +91,14 @@ final class SimChild {
     /** Make an active replica wait for its upstream until it is interrupted. */
     void hang() {
         this.hanging = isActive();
+    }
+
+    void connectsAt(Instant time) {
+        this.connectedAt = time;
+    }
+
+    Instant connectedAt() {
+        return this.connectedAt;
     }
 
     boolean isHanging() {

@@ -187,7 +187,7 @@ final class SimChildren {
                 this.simulation.stateCheck().continued(child, this.node);
             }
             this.node.signal(new CoordinatorInput.ChildUp(child.key(), child.startEpoch(), child.incarnation(),
-                    child.heartbeats() != null));
+                    (child.heartbeats() != null) ? this.simulation.setup().heartbeatTimeout() : null));
             if (child.isActive()) {
                 this.simulation.upstream().connect(this.node, child);
             }

@@ -122,6 +122,10 @@ final class SimSettings {
         this.heartbeatTimeout = timeout;
     }
 
+    @Nullable Duration heartbeatTimeout() {
+        return this.heartbeatTimeout;
+    }
+
     @Nullable HeartbeatTimer newHeartbeatTimer() {
         return (this.heartbeatTimeout != null) ? new HeartbeatTimer(this.heartbeatTimeout) : null;
     }

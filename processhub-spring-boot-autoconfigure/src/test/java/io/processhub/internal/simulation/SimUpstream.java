@@ -21,6 +21,8 @@ final class SimUpstream {
 
     private Duration buildTime = Duration.ZERO;
 
+    private Duration handshakeTime = Duration.ZERO;
+
     private final List<Connection> connections = new ArrayList<>();
 
     private final Map<ChildKey, Instant> connectedAt = new HashMap<>();
@@ -38,6 +40,11 @@ final class SimUpstream {
     private Duration pollInterval = Duration.ZERO;
 
     private final Map<ChildKey, Session> sessions = new HashMap<>();
+
+    /** What happens to a child whose session another instance holds, if that matters. */
+    private @Nullable Behavior secondSession;
+
+    private final Map<ChildKey, SimChild> onlySessions = new HashMap<>();
 
     SimUpstream(Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -114,6 +121,7 @@ final class SimUpstream {
     boolean serves(SimNode node, SimChild child) {
         boolean connecting = behavior(node, child.key()) == Behavior.STARTS_SLOWLY && this.scheduler.now()
             .isBefore(this.connectedAt.getOrDefault(child.key(), Instant.EPOCH).plusSeconds(45));
+        connecting |= this.scheduler.now().isBefore(child.connectedAt());
         return !connecting && !child.isHanging()
                 && !List.of(Behavior.THROWS, Behavior.IDLE).contains(behavior(node, child.key()));
     }
@@ -121,6 +129,11 @@ final class SimUpstream {
     /** Let the constructors of children take some time, as if they connected. */
     void setBuildTime(Duration time) {
         this.buildTime = time;
+    }
+
+    /** Let each instance that connects from now on do no work for some time. */
+    void setHandshakeTime(Duration time) {
+        this.handshakeTime = time;
     }
 
     Duration buildTime() {
@@ -163,7 +176,13 @@ final class SimUpstream {
         return admitted;
     }
 
+    /** Admit only one session for each child, and let a second one throw or hang. */
+    void admitOneSession(Behavior second) {
+        this.secondSession = second;
+    }
+
     void disconnect(SimChild child) {
+        this.onlySessions.remove(child.key(), child);
         if (this.refusal == Refusal.AFTER_A_CLOSE && child.equals(session(child).connected)) {
             session(child).refusedUntil = this.scheduler.now().plus(this.refusalTime);
         }
@@ -177,7 +196,11 @@ final class SimUpstream {
     void connect(SimNode node, SimChild child) {
         this.connections.add(new Connection(child.key(), this.scheduler.now()));
         this.connectedAt.put(child.key(), this.scheduler.now());
+        child.connectsAt(this.scheduler.now().plus(this.handshakeTime));
         Behavior behavior = admit(node, child) ? behavior(node, child.key()) : Behavior.THROWS;
+        if (this.secondSession != null && this.onlySessions.putIfAbsent(child.key(), child) != null) {
+            behavior = this.secondSession;
+        }
         if (this.ignored.test(node) || behavior == Behavior.HANGS || behavior == Behavior.HANGS_AND_IGNORES_STOP) {
             child.hang();
         }

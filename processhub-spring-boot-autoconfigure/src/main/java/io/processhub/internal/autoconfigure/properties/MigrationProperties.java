@@ -44,7 +44,7 @@ public record MigrationProperties(@DefaultValue(MigrationProperties.COLD_SWAP) S
      * Options of the {@code hot-swap} strategy.
      *
      * @param retention Maximum time for which the old instance keeps running alongside
-     * the new one. Applies only without handover.
+     * the new one. Applies only without handover and heartbeats.
      * @param handover Whether a moving child hands its state over to the new instance. If
      * false, both instances run at once.
      * @param handoverDataWait Maximum time for a child to export and save its state, and
