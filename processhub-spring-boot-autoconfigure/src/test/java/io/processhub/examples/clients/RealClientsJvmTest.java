@@ -135,7 +135,7 @@ class RealClientsJvmTest {
     }
 
     private static Upstream upstreamOf(String type) throws Exception {
-        return type.equals("device") ? new Upstream.Broker() : new Upstream.WebSocketServer();
+        return type.equals("device") ? new Upstream.Broker("devices") : new Upstream.WebSocketServer();
     }
 
     private TestJvm start(String type, String url) throws IOException {

@@ -21,8 +21,8 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnector;
 
-/** A server that retains events for a client of {@link Devices}. */
-interface Upstream extends AutoCloseable {
+/** A server that retains events for a real client. */
+public interface Upstream extends AutoCloseable {
 
     String url() throws Exception;
 
@@ -44,14 +44,14 @@ interface Upstream extends AutoCloseable {
 
         private final MessageProducer producer;
 
-        Broker() throws Exception {
-            this.broker.setBrokerName("devices");
+        public Broker(String name) throws Exception {
+            this.broker.setBrokerName(name);
             this.broker.setPersistent(false);
             this.broker.setUseJmx(false);
             this.broker.setUseShutdownHook(false);
             this.mqtt = this.broker.addConnector("mqtt://127.0.0.1:0");
             this.broker.start();
-            this.connection = new ActiveMQConnectionFactory("vm://devices?create=false").createConnection();
+            this.connection = new ActiveMQConnectionFactory("vm://" + name + "?create=false").createConnection();
             this.session = this.connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
             this.producer = this.session.createProducer(this.session.createTopic("events"));
         }
