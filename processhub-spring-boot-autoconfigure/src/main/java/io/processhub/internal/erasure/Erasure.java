@@ -38,7 +38,7 @@ public final class Erasure {
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     /** Outlasts a takeover or a restart of the database. */
-    static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
+    public static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
 
     /** One pass over a large table can take longer than the timeout. */
     private static final int MIN_STALLED_PASSES = 5;

@@ -21,16 +21,18 @@ import io.processhub.internal.erasure.ErasureRequests;
 import io.processhub.internal.erasure.ErasureScope;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.mailbox.ChildIdentity;
-import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.protocol.ErasureMessage.ErasureRequest;
 import io.processhub.internal.protocol.ErasureMessage.ErasureResponse;
 import io.processhub.internal.protocol.ErasureMessage.Step;
 import io.processhub.internal.protocol.ErasureMessage.UnfinishedWork;
+import io.processhub.internal.protocol.ErasureMessage;
 import io.processhub.internal.runtime.CompletedErasure;
 import io.processhub.internal.runtime.Requester;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.transaction.UnitOfWork;
 import org.slf4j.Logger;
 
 /**
@@ -113,8 +115,26 @@ final class Erasures {
     private CompletableFuture<ErasureResult> runHere(ErasureSelector selector, Step step) {
         Erasure erasure = new Erasure(selector, this.host.forNewErasure(),
                 new EntityMaintenance(this.setup.states(), this.setup.types()));
-        return CompletableFuture.supplyAsync((step == Step.RUN) ? () -> erasure.run(this.requests) : erasure::preview,
-                THREADS);
+        return (step == Step.RUN)
+                ? endOfSelectedCall(selector).thenApplyAsync((_) -> erasure.run(this.requests), THREADS)
+                : CompletableFuture.supplyAsync(erasure::preview, THREADS);
+    }
+
+    /**
+     * Return a future for the end of the current call, if its entity erases itself. The
+     * erasure could not see the messages of that call earlier, and would delete them.
+     */
+    private CompletableFuture<?> endOfSelectedCall(ErasureSelector selector) {
+        UnitOfWork call = UnitOfWork.current();
+        if (call == null || !call.isCall() || !new ErasureScope(selector).hasEntity(call.child().key().value())) {
+            return CompletableFuture.allOf();
+        }
+        CompletableFuture<?> ended = call.ended().toCompletableFuture().copy();
+        Scheduler.SHARED.after(Erasure.STALL_TIMEOUT,
+                () -> THREADS.execute(() -> ended.completeExceptionally(new ProcessHubException("The erasure of "
+                        + selector + " has erased nothing, because the call that requested it has not ended."))),
+                () -> !ended.isDone());
+        return ended;
     }
 
     private CompletableFuture<ErasureResult> forward(ErasureSelector selector, Step step) {

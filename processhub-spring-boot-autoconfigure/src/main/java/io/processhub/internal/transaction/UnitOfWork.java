@@ -270,7 +270,7 @@ public class UnitOfWork {
         return this.attempts.include((shared != null) ? () -> shared.interleave(callback) : callback);
     }
 
-    boolean isCall() {
+    public boolean isCall() {
         return this.method != null;
     }
 

@@ -173,6 +173,40 @@ class ErasureOutcomeClusterTest {
     }
 
     @Test
+    void entityThatErasesItselfStillSendsTheMessagesOfThatCall() {
+        AtomicReference<CompletableFuture<ErasureResult>> erasure = new AtomicReference<>();
+        try (FinalSearch _ = FinalSearch.withoutWait()) {
+            call("closes", (own) -> {
+                own.send(write("heir"));
+                erasure.set(own.erase(ErasureSelector.ofEntity("runner", "closes")));
+                // An erasure that had begun would have searched the messages by now.
+                get(own.erase(ErasureSelector.ofGroup("unused")));
+            });
+            assertThat(get(erasure.get()).messages()).isZero();
+        }
+        assertWrites("heir", 1);
+    }
+
+    @Test
+    void erasureFailsIfTheCallThatItFollowsDoesNotEnd() {
+        Semaphore work = new Semaphore(0);
+        AtomicReference<CompletableFuture<ErasureResult>> erasure = new AtomicReference<>();
+        CompletableFuture.runAsync(() -> call("lingers", (own) -> {
+            erasure.set(own.erase(ErasureSelector.ofEntity("runner", "lingers")));
+            work.acquireUninterruptibly();
+        }), Thread::startVirtualThread);
+        try {
+            await().until(work::hasQueuedThreads);
+            Time.advance(Duration.ofMinutes(3));
+            assertThatThrownBy(() -> get(erasure.get()))
+                .hasStackTraceContaining("the call that requested it has not ended");
+        }
+        finally {
+            work.release();
+        }
+    }
+
+    @Test
     void pausedMessageFailsTheErasureUntilItsGroupIsErased() {
         this.hub.pauseMessages(MessageSelector.ofGroup("debtor"));
         await().until(() -> this.cluster.kit().members().getLast().hub().messagePauses().size() == 1);
