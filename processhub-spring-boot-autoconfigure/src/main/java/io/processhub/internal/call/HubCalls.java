@@ -302,9 +302,10 @@ public final class HubCalls implements ChildClient.Caller {
      * has the current thread's context, and takes part in that thread's deadlock
      * detection.
      * @param condition must complete within about the timeout; its failure fails the call
+     * @param sent is completed once no later call can overtake this one
      */
-    public CompletableFuture<@Nullable Object> callAfter(Supplier<CompletableFuture<Void>> condition, ChildKey key,
-            ChildClient.Signature method, Duration timeout) {
+    public CompletableFuture<@Nullable Object> callAfter(Supplier<CompletableFuture<Void>> condition,
+            CompletableFuture<Void> sent, ChildKey key, ChildClient.Signature method, Duration timeout) {
         return call(key, method, new Object[0], timeout, null, (call) -> condition.get().whenComplete((_, failure) -> {
             if (failure != null) {
                 call.future().completeExceptionally(failure);
@@ -312,6 +313,7 @@ public final class HubCalls implements ChildClient.Caller {
             else {
                 this.lanes.add(call);
                 this.job.wake();
+                sent.complete(null);
             }
         }));
     }

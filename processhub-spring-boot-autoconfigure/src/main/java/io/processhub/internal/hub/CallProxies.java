@@ -128,15 +128,19 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
         Duration timeout = Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT);
         DueMessages messages = cannotReceiveMessages(EntityKeys.type(key)) ? null
                 : this.hub.run().hosting().sender().dueMessagesTo(key);
+        if (messages == null) {
+            return this.hub.order()
+                .delete(key, null, timeout, () -> withoutResult(call(key, DELETE, new Object[0], timeout, null)));
+        }
+        CompletableFuture<Void> sent = new CompletableFuture<>();
         return this.hub.order()
-            .delete(key, messages != null, timeout, () -> delete(key, messages, timeout).thenAccept((_) -> {
-            }));
+            .delete(key, sent, timeout, () -> withoutResult(
+                    callsTo(key).callAfter(() -> messages.handled(timeout), sent, key, DELETE, timeout)));
     }
 
-    private CompletableFuture<@Nullable Object> delete(ChildKey entity, @Nullable DueMessages messages,
-            Duration timeout) {
-        return (messages == null) ? call(entity, DELETE, new Object[0], timeout, null)
-                : callsTo(entity).callAfter(() -> messages.handled(timeout), entity, DELETE, timeout);
+    private static CompletableFuture<Void> withoutResult(CompletableFuture<?> call) {
+        return call.thenAccept((_) -> {
+        });
     }
 
     @Override

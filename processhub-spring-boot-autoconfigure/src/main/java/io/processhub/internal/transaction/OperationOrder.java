@@ -85,15 +85,17 @@ public record OperationOrder(String hubId) {
 
     /**
      * Delete an entity, after the commit of any writing transaction.
-     * @param held whether the work first waits for the caller's messages, so that a later
-     * operation could overtake it even outside a transaction
+     * @param sent if the work first waits for the caller's messages, completes when it
+     * has sent its call. Until then, a later call could overtake it even outside a
+     * transaction.
      */
-    public <T> CompletableFuture<T> delete(ChildKey entity, boolean held, Duration timeout,
+    public <T> CompletableFuture<T> delete(ChildKey entity, @Nullable CompletableFuture<Void> sent, Duration timeout,
             Supplier<CompletableFuture<T>> work) {
         Operation deletion = new Operation(() -> "delete '" + entity + "'", deferring(false));
         deletion.follow(entity, Kind.MESSAGE, Kind.START, Kind.REMOVAL, Kind.HELD_DELETION);
-        deletion.isHeld = held;
-        return deletion.submit(List.of(line(held ? Kind.HELD_DELETION : Kind.REMOVAL, entity)), timeout, work);
+        deletion.sent = sent;
+        return deletion.submit(List.of(line((sent != null) ? Kind.HELD_DELETION : Kind.REMOVAL, entity)), timeout,
+                work);
     }
 
     /**
@@ -122,6 +124,7 @@ public record OperationOrder(String hubId) {
     public void awaitTurn(ChildKey child, Duration timeout) {
         if (!pending.isEmpty()) {
             Operation call = new Operation(() -> "call '" + child + "'", List.of());
+            call.isCall = true;
             call.follow(child, Kind.START, Kind.REMOVAL, Kind.HELD_DELETION);
             call.followErasures(child, null);
             call.awaitEarlier(timeout);
@@ -184,7 +187,10 @@ public record OperationOrder(String hubId) {
 
         private boolean isMessage;
 
-        private boolean isHeld;
+        private boolean isCall;
+
+        /** Completes when a deletion that waits for messages has sent its call. */
+        private @Nullable CompletableFuture<Void> sent;
 
         private final AtomicBoolean left = new AtomicBoolean();
 
@@ -238,7 +244,10 @@ public record OperationOrder(String hubId) {
                             + " still open. Do this after the transaction, or in a @TransactionalEventListener.");
                 }
             }
-            this.earlier.add(other.done);
+            // Calls keep their order once they are sent. The deletion cannot complete
+            // while its entity is waiting for this caller.
+            this.earlier.add(
+                    (this.isCall && other.sent != null) ? CompletableFuture.anyOf(other.sent, other.done) : other.done);
         }
 
         void awaitEarlier(Duration timeout) {
@@ -263,11 +272,11 @@ public record OperationOrder(String hubId) {
                 Supplier<CompletableFuture<T>> work) {
             if (this.transactions.isEmpty() && this.earlier.isEmpty()) {
                 CompletableFuture<T> result = work.get();
-                if (!result.isDone()
-                        && (this.isHeld || (UnitOfWork.HAS_TRANSACTIONS && ThreadTransactions.isPresent()))) {
+                boolean held = this.sent != null;
+                if (!result.isDone() && (held || (UnitOfWork.HAS_TRANSACTIONS && ThreadTransactions.isPresent()))) {
                     enter(lines);
-                    this.done = result.handle((_, failure) -> (this.isHeld && failure != null)
-                            ? fail(lines, result, failure) : leave(lines));
+                    this.done = result.handle(
+                            (_, failure) -> (held && failure != null) ? fail(lines, result, failure) : leave(lines));
                 }
                 return result;
             }

@@ -59,7 +59,8 @@ class OperationOrderTest {
     @Test
     void heldDeletionThatFailsIsLogged(CapturedOutput output) {
         CompletableFuture<Void> work = new CompletableFuture<>();
-        CompletableFuture<Void> result = this.order.delete(ChildKey.of(OTHER), true, Duration.ofDays(1), () -> work);
+        CompletableFuture<Void> result = this.order.delete(ChildKey.of(OTHER), new CompletableFuture<>(),
+                Duration.ofDays(1), () -> work);
         work.completeExceptionally(new ProcessHubException("no connection"));
         assertThat(result).isCompletedExceptionally();
         assertThat(output).containsOnlyOnce("Failed to delete '" + OTHER + "'").contains("no connection");

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 import io.processhub.CallOptions;
@@ -260,6 +261,27 @@ class RemovalClusterTest {
                     }))), Thread::startVirtualThread).join())
                 .isInstanceOf(Refused.class);
         }));
+    }
+
+    @Test
+    void childDeletesItsCallerAndThenCallsItWithoutWaiting() throws Refused {
+        Handle owner = cluster.create("serial");
+        Handle reset = cluster.create("serial");
+        AtomicReference<CompletableFuture<Void>> deletion = new AtomicReference<>();
+        AtomicReference<CompletableFuture<Long>> call = new AtomicReference<>();
+        reset.call().plain(script((a) -> {
+            a.add(1);
+            owner.call().plain(script((b) -> {
+                deletion.set(delete(b.hub(), reset.entityId()));
+                call.set(b.hub()
+                    .entity(Accounts.Account.class, reset.entityId(), SERIAL)
+                    .later(script((c) -> c.add(2)), script((_) -> {
+                    })));
+            }));
+        }));
+        deletion.get().join();
+        call.get().join();
+        reset.assertState(2L);
     }
 
     @RestController
