@@ -24,6 +24,7 @@ import org.springframework.boot.autoconfigure.container.ContainerImageMetadata;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
@@ -61,12 +62,12 @@ record DataSourceDefinitions(ConfigurableListableBeanFactory beans, Configurable
         if (!this.beans.containsBeanDefinition(name) || dependents.contains(name)) {
             return false;
         }
-        ConfigurationProperties bound = this.beans.findAnnotationOnBean(name, ConfigurationProperties.class, false);
+        Method factory = (definition(name) instanceof RootBeanDefinition root) ? root.getResolvedFactoryMethod() : null;
+        ConfigurationProperties bound = binding(name, factory);
         if (ContainerImageMetadata.isPresent(this.beans.getBeanDefinition(name))
                 || (bound != null && hasProvidedUrl(bound.prefix()))) {
             return true;
         }
-        Method factory = (definition(name) instanceof RootBeanDefinition root) ? root.getResolvedFactoryMethod() : null;
         if (factory == null) {
             return false;
         }
@@ -77,6 +78,16 @@ record DataSourceDefinitions(ConfigurableListableBeanFactory beans, Configurable
                 || (!targets.isEmpty() && targets.stream().allMatch((target) -> isProvided(target, path)))
                 || arguments(name, factory, (type) -> SETTINGS.contains(type.getName())).stream()
                     .anyMatch((settings) -> isProvided(settings, path));
+    }
+
+    /**
+     * The prefix of a factory method replaces that of a class such as
+     * {@code DataSourceProperties}.
+     */
+    private @Nullable ConfigurationProperties binding(String name, @Nullable Method factory) {
+        ConfigurationProperties own = (factory != null)
+                ? AnnotatedElementUtils.findMergedAnnotation(factory, ConfigurationProperties.class) : null;
+        return (own != null) ? own : this.beans.findAnnotationOnBean(name, ConfigurationProperties.class, false);
     }
 
     /** The value of a dynamic property is not read, because its container may be down. */

@@ -46,10 +46,11 @@ import org.springframework.boot.autoconfigure.container.ContainerImageMetadata;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceProperties;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
-import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
+import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -97,8 +98,9 @@ class DevelopmentSetupsClusterTest {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(classes = { WithServiceConnection.class, WithDynamicUrl.class,
-            WithServiceConnectionBehindAPrimary.class, WithDynamicUrlsBehindAPrimary.class })
+    @ValueSource(
+            classes = { WithServiceConnection.class, WithDynamicUrl.class, WithServiceConnectionBehindAPrimary.class,
+                    WithDynamicUrlsBehindAPrimary.class, WithDynamicDataSourceProperties.class })
     void aTestUsesTheDatabaseThatItProvides(Class<?> test) {
         try (TestDatabase database = TestDatabase.postgres()) {
             url = database.url();
@@ -490,6 +492,44 @@ class DevelopmentSetupsClusterTest {
         static void database(DynamicPropertyRegistry registry) {
             registry.add("shop.writer.jdbc-url", () -> url);
             registry.add("shop.replica.jdbcUrl", () -> url);
+        }
+
+    }
+
+    @SpringBootTest(classes = { Application.class, Routing.class, WithDynamicDataSourceProperties.Pools.class },
+            webEnvironment = WebEnvironment.NONE)
+    static class WithDynamicDataSourceProperties {
+
+        @DynamicPropertySource
+        static void database(DynamicPropertyRegistry registry) {
+            registry.add("shop.writer.url", () -> url);
+            registry.add("shop.replica.url", () -> url);
+        }
+
+        static class Pools {
+
+            @Bean
+            @ConfigurationProperties("shop.writer")
+            private DataSourceProperties writerProperties() {
+                return new DataSourceProperties();
+            }
+
+            @Bean
+            @ConfigurationProperties("shop.replica")
+            private DataSourceProperties replicaProperties() {
+                return new DataSourceProperties();
+            }
+
+            @Bean
+            DataSource writer(@Qualifier("writerProperties") DataSourceProperties properties) {
+                return properties.initializeDataSourceBuilder().build();
+            }
+
+            @Bean
+            DataSource replica(@Qualifier("replicaProperties") DataSourceProperties properties) {
+                return properties.initializeDataSourceBuilder().build();
+            }
+
         }
 
     }
