@@ -252,6 +252,21 @@ class ErasureOutcomeClusterTest {
     }
 
     @Test
+    void failedCompensationIsErasedWithTheEntityThatHasWrittenIt() {
+        Consumer<ProcessHubTemplate> failure = (_) -> {
+            throw new IllegalStateException("expected");
+        };
+        call("author", (own) -> own.send(run("declines", failure).onFailure(run("undoes", failure))));
+        this.cluster.advanceUntil(() -> !this.cluster.jdbc()
+            .queryForList("select id from PROCESSHUB_MESSAGE where status = 'DEAD' and receiver like '%/undoes'")
+            .isEmpty());
+
+        assertThat(erase(ErasureSelector.ofEntity("runner", "author")).messages()).isEqualTo(2);
+
+        assertThat(rows()).doesNotContain("runner/author", "receiver=@entity/runner/undoes");
+    }
+
+    @Test
     void selectedSenderSendsNoCompensation() {
         call("both/1", (own) -> own.send(write("both/2").after(LATER).onFailure(write("third"))));
         erase(ErasureSelector.ofPrefix("both/"));

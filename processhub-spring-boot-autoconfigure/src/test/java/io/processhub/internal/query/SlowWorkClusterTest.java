@@ -386,21 +386,23 @@ class SlowWorkClusterTest {
     }
 
     @Test
-    void erasureRemovesTheCompensationsThatAnEntityHasWritten() {
+    void erasureAwaitsTheCompensationsThatAnEntityHasWritten() {
         Stream.of("author", "author-2")
             .forEach((id) -> this.worker
                 .entity(Task.class, id, CallOptions.defaults().withTimeout(TestApplications.LONG))
                 .sendRejected());
-        ChildWork erased = awaitWork("undo-author");
+        ChildWork awaited = awaitWork("undo-author");
         ChildWork spared = awaitWork("undo-author-2");
 
         CompletableFuture<?> erasure = this.caller.erase(ErasureSelector.ofEntity("task", "author"));
-        await().until(erased::isCanceled);
+        // That erasure has searched the messages when a later one has completed.
+        TestApplications.get(this.caller.erase(ErasureSelector.ofGroup("unused")));
         try (FinalSearch _ = FinalSearch.withoutWait()) {
-            result("undo-author").completeExceptionally(new IllegalStateException("expected"));
+            result("undo-author").complete("");
             TestApplications.get(erasure);
         }
 
+        assertThat(awaited.isCanceled()).isFalse();
         assertThat(statusesOf("undo-author")).isEmpty();
         assertThat(spared.isCanceled()).isFalse();
         result("undo-author-2").complete("");
