@@ -8,8 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
@@ -32,12 +35,13 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Compares callbacks through {@code self} with a queue that {@code run} polls. Each event
- * commits a row and a cursor on PostgreSQL. The two take turns in one member.
+ * Compares callbacks through {@code self} with a queue that {@code run} polls, and with
+ * plain threads outside the hub. Each event commits a row and a cursor on PostgreSQL. The
+ * three take turns in one member.
  */
 public final class CallbackBenchmark {
 
-    public static final Map<String, String> DEFAULTS = Map.of("children", "1,8", "millis", "2000", "warmups", "5");
+    public static final Map<String, String> DEFAULTS = Map.of("children", "1,8,200", "millis", "2000", "warmups", "5");
 
     private static final LongAdder stored = new LongAdder();
 
@@ -49,19 +53,24 @@ public final class CallbackBenchmark {
         try (Postgres database = new Postgres();
                 ConfigurableApplicationContext context = SingleMember.start(database, Beans.class)) {
             context.getBean(JdbcTemplate.class).execute("create table event (number bigint)");
-            List<String> types = new ArrayList<>(List.of("queue", "self"));
+            context.getBean(JdbcTemplate.class).execute("create table feed (id int primary key, position bigint)");
+            List<String> types = new ArrayList<>(List.of("queue", "self", "threads"));
             for (int children : options.numbers("children")) {
                 for (int run = -options.number("warmups"); run < options.number("runs"); run++) {
                     report.noteLoad();
                     Map<String, Double> rates = new TreeMap<>();
                     for (String type : types) {
-                        rates.put(type, rate(context.getBean(ProcessHubOperations.class), type, children,
-                                options.number("millis")));
+                        int millis = options.number("millis");
+                        rates.put(type,
+                                type.equals("threads") ? rateOfThreads(context.getBean(Store.class), children, millis)
+                                        : rate(context.getBean(ProcessHubOperations.class), type, children, millis));
                     }
                     if (run >= 0) {
                         rates.forEach((type, rate) -> report.add("events", type, children, "/s", rate));
                         report.add("events", "self / queue", children, "",
                                 rates.getOrDefault("self", 0.0) / rates.getOrDefault("queue", 0.0));
+                        report.add("events", "self / threads", children, "",
+                                rates.getOrDefault("self", 0.0) / rates.getOrDefault("threads", 0.0));
                     }
                     Collections.reverse(types);
                 }
@@ -73,12 +82,34 @@ public final class CallbackBenchmark {
             throws InterruptedException {
         List<String> ids = IntStream.range(0, children).mapToObj((number) -> type + number).toList();
         hub.startAll(ids.stream().map((id) -> ChildSpec.of(id, type, null)).toList()).join().orThrow();
+        double rate = rate(millis);
+        ids.stream().map(hub::stop).toList().forEach((stop) -> stop.join().orThrow());
+        return rate;
+    }
+
+    private static double rateOfThreads(Store store, int threads, int millis) throws InterruptedException {
+        store.jdbc().update("insert into feed select generate_series(1, ?), 0 on conflict do nothing", threads);
+        AtomicBoolean running = new AtomicBoolean(true);
+        try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+            IntStream.rangeClosed(1, threads).forEach((feed) -> executor.execute(() -> {
+                for (long event = 1; running.get(); event++) {
+                    store.add(feed, event);
+                }
+            }));
+            try {
+                return rate(millis);
+            }
+            finally {
+                running.set(false);
+            }
+        }
+    }
+
+    private static double rate(int millis) throws InterruptedException {
         long before = stored.sum();
         long start = System.nanoTime();
         Thread.sleep(millis);
-        double rate = (stored.sum() - before) * 1e9 / (System.nanoTime() - start);
-        ids.forEach((id) -> hub.stop(id).join().orThrow());
-        return rate;
+        return (stored.sum() - before) * 1e9 / (System.nanoTime() - start);
     }
 
     private interface Listener {
@@ -106,9 +137,17 @@ public final class CallbackBenchmark {
     record Store(JdbcTemplate jdbc, TransactionTemplate transactions) {
 
         void add(State<Long> cursor, long event) {
+            add(event, () -> cursor.set(event));
+        }
+
+        void add(int feed, long event) {
+            add(event, () -> this.jdbc.update("update feed set position = ? where id = ?", event, feed));
+        }
+
+        private void add(long event, Runnable advanceCursor) {
             this.transactions.executeWithoutResult((_) -> {
                 this.jdbc.update("insert into event values (?)", event);
-                cursor.set(event);
+                advanceCursor.run();
             });
             stored.increment();
         }
