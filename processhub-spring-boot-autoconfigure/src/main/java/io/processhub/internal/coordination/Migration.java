@@ -50,6 +50,9 @@ final class Migration {
     /** The maximum time for which a child that is slow to stop delays the next move. */
     private static final Duration SLOW_STOP_THRESHOLD = Duration.ofMillis(500);
 
+    /** The time in which this member learns that a target no longer accepts children. */
+    private static final Duration RETARGET_TIME = Duration.ofMillis(250);
+
     private final LocalMember member;
 
     private final LocalChildren children;
@@ -319,9 +322,28 @@ final class Migration {
         prepared.ready().forEach((key) -> proceed(key, prepared.member()));
         prepared.failures().forEach((key, reason) -> {
             if (this.moves.isPreparing(key, prepared.member())) {
-                postpone(key, "member " + prepared.member() + " cannot accept the child: " + reason, true);
+                onRejected(key, "member " + prepared.member() + " cannot accept the child: " + reason);
             }
         });
+    }
+
+    /**
+     * A draining member would now stop the child without a prepared bean. The target may
+     * have just stopped accepting children, so give the move time to start over with
+     * another.
+     */
+    private void onRejected(ChildKey key, String reason) {
+        MoveQueue.Move move = Objects.requireNonNull(this.moves.find(key));
+        if (this.member.isDraining()) {
+            this.member.later(RETARGET_TIME, () -> {
+                if (this.moves.find(key) == move && move.stage() == MoveQueue.Stage.PREPARING) {
+                    postpone(key, reason, true);
+                }
+            });
+        }
+        else {
+            postpone(key, reason, true);
+        }
     }
 
     private void proceed(ChildKey key, MemberId member) {

@@ -37,11 +37,10 @@ class HotSwapDrainTest {
     }
 
     static Stream<Arguments> faults() {
-        return Stream.of(
-                fault("the new owner cannot build the bean",
-                        (one, key) -> one
-                            .receive(new Message.ChildrenPrepared(B.id(), List.of(), Map.of(key, "no such class")))),
-                fault("the new owner does not respond", (one, key) -> one.tickAfter(Duration.ofMinutes(1))));
+        return Stream.of(fault("the new owner cannot build the bean", (one, key) -> {
+            one.receive(new Message.ChildrenPrepared(B.id(), List.of(), Map.of(key, "no such class")));
+            one.tickAfter(Duration.ofMillis(250));
+        }), fault("the new owner does not respond", (one, key) -> one.tickAfter(Duration.ofMinutes(1))));
     }
 
     @ParameterizedTest

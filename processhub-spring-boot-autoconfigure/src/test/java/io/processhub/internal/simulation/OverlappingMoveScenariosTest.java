@@ -1,6 +1,7 @@
 package io.processhub.internal.simulation;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -83,10 +84,11 @@ class OverlappingMoveScenariosTest {
         ChildKey key = runOnFirst(1).getFirst();
         moveToSecond(key);
 
-        runUntil(62, () -> this.second.children().find(key) != null, List.of(key));
-        SimChild refused = this.second.children().find(key);
-        runUntil(62, () -> refused.isStopping() || !this.second.children().isCurrent(refused), List.of(key));
-        runUntil(1, () -> !this.first.running().containsKey(key), List.of());
+        if (secondSession == Behavior.HANGS) {
+            this.simulation.run(Duration.ofSeconds(59));
+            assertThat(serves(this.first, key)).isTrue();
+        }
+        runUntil(3, () -> !this.first.running().containsKey(key), List.of());
         // The next instance may also be too early for the session.
         runUntil(65, () -> serves(this.second, key), List.of());
     }
@@ -175,10 +177,28 @@ class OverlappingMoveScenariosTest {
         }
     }
 
+    @Test
+    void beanIsPreparedAgainIfTheTargetsRejectionOvertakesItsNewStatus() {
+        form(new MajorityQuorum(1, true), new HotSwap(false), 1);
+        ChildKey key = runOnFirst(1).getFirst();
+        List<String> asked = new ArrayList<>();
+        this.simulation.network().delayRule((from, to, message) -> {
+            if (message instanceof Message.PrepareChildren) {
+                asked.add(to);
+            }
+            return Duration.ofMillis((from.equals(this.second) && message instanceof Message.Hello) ? 150 : 0);
+        });
+        this.second.cordon(true);
+        this.first.drain();
+
+        runUntil(15, () -> !this.first.isAlive(), List.of(key));
+        assertThat(asked).endsWith(this.third.address());
+    }
+
     private ChildKey drainAndCordonTheTargetAfter(int millis) {
         form(new MajorityQuorum(1, true), new HotSwap(false), 1);
         ChildKey key = runOnFirst(1).getFirst();
-        this.simulation.upstream().setBuildTime(Duration.ofSeconds(3));
+        this.simulation.upstream().setBuildTime(Duration.ofSeconds(1));
         this.simulation.network()
             .delayRule((_, _, message) -> Duration.ofMillis((message instanceof VotingMessage.GrantRequest) ? 100 : 0));
         this.first.drain();
