@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.benchmarks.member.DatabaseLink;
@@ -18,6 +19,7 @@ record RoundTrips(BenchCluster cluster, Samples samples) {
 
     private static final List<Map.Entry<String, String>> OPERATIONS = List.of(
             Map.entry("write", "Write to an active entity"), Map.entry("keyed", "Write with an idempotency key"),
+            Map.entry("ledger", "`@Transactional` write with one statement"),
             Map.entry("read", "Remote call that writes nothing"), Map.entry("first", "First call that saves"));
 
     private static final int CALLS = 300;
@@ -42,8 +44,9 @@ record RoundTrips(BenchCluster cluster, Samples samples) {
             MemberProcess caller = cluster.launch(url, "--processhub.cluster.weight=0.0001");
             cluster.add(List.of(caller, cluster.launch(url), cluster.launch(url)));
             new RoundTrips(cluster, new Samples(report, subject.name(), 0)).countOperations(OPERATIONS.stream()
-                // An idempotency key needs a State.
-                .filter((operation) -> subject.name().equals("state") || !operation.getKey().equals("keyed"))
+                // An idempotency key and a shared transaction need a State.
+                .filter((operation) -> subject.name().equals("state")
+                        || !Set.of("keyed", "ledger").contains(operation.getKey()))
                 .toList());
         }
     }

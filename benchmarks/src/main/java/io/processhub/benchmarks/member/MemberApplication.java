@@ -50,7 +50,10 @@ public class MemberApplication {
             .offer(console);
         new Traffic(context.getBean(HazelcastInstance.class),
                 (id, options) -> hub.entity(Wallet.class, id, options.withEntityType(Deposits.ACTIVE)).deposit(1),
-                (id) -> hub.entity(Echo.class, id, CallOptions.defaults().withEntityType(Deposits.ACTIVE)).echo("ping"))
+                (id) -> hub.entity(Echo.class, id, CallOptions.defaults().withEntityType(Deposits.ACTIVE)).echo("ping"),
+                (_) -> {
+                    throw new IllegalArgumentException("Only a child with a State shares a transaction");
+                })
             .offer(console);
         console.on("leave", (_) -> Journal.now() + " " + closed(context))
             .serve(context.getBean(Journal.class), (child) -> hub.ask(child, "ping", String.class).join());

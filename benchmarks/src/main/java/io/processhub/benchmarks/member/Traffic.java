@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
@@ -24,15 +25,20 @@ public final class Traffic {
 
     private final Consumer<String> read;
 
+    private final ToLongFunction<String> book;
+
     /**
      * Create the commands for one entity type.
      * @param deposit makes a confirmed write to the entity with the given ID
      * @param read calls the entity without changing it
+     * @param book deposits in a transaction with one statement
      */
-    public Traffic(HazelcastInstance hazelcast, BiFunction<String, CallOptions, Long> deposit, Consumer<String> read) {
+    public Traffic(HazelcastInstance hazelcast, BiFunction<String, CallOptions, Long> deposit, Consumer<String> read,
+            ToLongFunction<String> book) {
         this.hazelcast = hazelcast;
         this.deposit = deposit;
         this.read = read;
+        this.book = book;
     }
 
     /**
@@ -57,6 +63,7 @@ public final class Traffic {
                 case "read" -> this.read.accept(active);
                 case "write" -> balances += this.deposit.apply(active, CallOptions.defaults());
                 case "keyed" -> balances += this.deposit.apply(active, CallOptions.idempotent(unique));
+                case "ledger" -> balances += this.book.applyAsLong(active);
                 case "first" -> balances += this.deposit.apply(unique, CallOptions.defaults());
                 default -> throw new IllegalArgumentException("Unknown operation: " + operation);
             }

@@ -70,7 +70,7 @@ public class SqlMember {
             .offer(console);
         new Traffic(context.getBean(HazelcastInstance.class),
                 (id, options) -> hub.entity(Purse.class, id, options).deposit(),
-                (id) -> hub.entity(Purse.class, id).lastDepositAt())
+                (id) -> hub.entity(Purse.class, id).lastDepositAt(), (id) -> hub.entity(Purse.class, id).book())
             .offer(console);
         new LargeStates(hub).offer(console);
         boolean plain = context.getEnvironment().getProperty("benchmark.plain", Boolean.class, false);

@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
@@ -330,10 +331,13 @@ public final class ChildState {
     /**
      * Write changes in the application's transaction. Without changes, lock the row, so
      * that a replaced instance cannot commit its SQL.
+     * @param writer applies the changes like
+     * {@link TransactionalStore.SharedTransaction#write}, at the latest with the commit
      * @return receives whether the transaction has committed; {@code null} if it must not
      * commit
      */
-    public @Nullable Consumer<Boolean> writeIn(TransactionalStore.SharedTransaction transaction, Changes changes) {
+    public @Nullable Consumer<Boolean> writeIn(TransactionalStore.SharedTransaction transaction, Changes changes,
+            Predicate<TransactionalStore.Commit> writer) {
         StateRow own = Objects.requireNonNull(this.row);
         if (!this.owner.holdsClaim()) {
             abandon("the instance lost its claim or lease during a transaction");
@@ -348,7 +352,7 @@ public final class ChildState {
         StateJournal.Write content = read((current) -> current.preview(changes));
         ConditionalEntityStore.Replace write = own.write(this.claim.epoch(), this.writer.writtenVersion(),
                 this.writer.reserveVersion(), content.bytes());
-        return !transaction.write(new TransactionalStore.Commit(key(), write, content.attachments())) ? null
+        return !writer.test(new TransactionalStore.Commit(key(), write, content.attachments())) ? null
                 : (committed) -> {
                     if (!committed) {
                         revoke(write);

@@ -1,6 +1,7 @@
 package io.processhub.internal.store;
 
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -131,6 +132,22 @@ public interface TransactionalStore {
 
     }
 
+    /** A write that commits the application's transaction. */
+    interface LastWrite {
+
+        /**
+         * Write and commit, and return whether the write's conditions held. If they did
+         * not, or if this throws an unchecked exception, nothing has been committed, and
+         * the transaction must be rolled back.
+         * @throws SQLException if the commit has failed, or its outcome is unknown
+         */
+        boolean writeAndCommit() throws SQLException;
+
+        /** Return whether a failed attempt has found the connection to be broken. */
+        boolean isConnectionLost();
+
+    }
+
     /** A transaction that the application controls. Used by its thread. */
     interface SharedTransaction {
 
@@ -164,6 +181,12 @@ public interface TransactionalStore {
          * conditions held. If they did not, the transaction must be rolled back.
          */
         boolean write(Commit commit);
+
+        /**
+         * Prepare to do the same as {@link #write} in one round trip with the commit, or
+         * return {@code null} if the database, the connection or these changes need two.
+         */
+        @Nullable LastWrite combineWithCommit(Commit commit);
 
         /** Send or cancel a message at any point of the transaction. */
         void add(MessageChange change);

@@ -275,9 +275,8 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
 
         @Override
         public void beforeCommit(TransactionExecution transaction) {
-            TransactionParticipant.committing(transaction);
-            TransactionConnection.committing(transaction);
-            ThreadTransactions.committing(transaction);
+            TransactionParticipant.committing(transaction,
+                    this.dataSource != null && CommitInterceptor.supports(this.manager, this));
         }
 
         @Override

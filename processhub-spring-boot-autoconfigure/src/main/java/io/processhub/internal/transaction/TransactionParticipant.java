@@ -1,5 +1,6 @@
 package io.processhub.internal.transaction;
 
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -8,10 +9,12 @@ import io.processhub.ChildStateException;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.StoreWait;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.store.TransactionalStore.LastWrite;
 import io.processhub.internal.store.TransactionalStore.SharedTransaction;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.TransientDataAccessException;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -60,6 +63,9 @@ public final class TransactionParticipant implements TransactionSynchronization 
 
     /** Receives the outcome, once the unit has written its changes. */
     private @Nullable Consumer<Boolean> written;
+
+    /** The write of the state, if it waits for the commit. */
+    private @Nullable LastWrite lastWrite;
 
     private boolean suspended;
 
@@ -210,26 +216,41 @@ public final class TransactionParticipant implements TransactionSynchronization 
     @Override
     public void beforeCommit(boolean readOnly) {
         if (this.execution == null) {
-            write();
+            write(false);
             TransactionConnection.committing(null);
         }
     }
 
     /**
-     * Write the changes of an observed transaction, after all of its synchronizations
+     * Prepare the commit of an observed transaction, after all of its synchronizations
      * have run.
+     * @param mayCombine whether {@link CommitInterceptor} supports the transaction
      */
-    static void committing(TransactionExecution execution) {
-        TransactionParticipant participant = TransactionBindings.current().participant;
-        if (participant != null && participant.execution == execution) {
+    static void committing(TransactionExecution execution, boolean mayCombine) {
+        TransactionParticipant innermost = TransactionBindings.current().participant;
+        TransactionParticipant participant = (innermost != null && innermost.execution == execution) ? innermost : null;
+        if (participant != null) {
             if (participant.connection != null) {
                 participant.connection.flushJpa();
             }
-            participant.write();
+            participant.write(mayCombine && execution.isNewTransaction() && participant.hasOnlyOneConnection());
+        }
+        TransactionConnection.committing(execution);
+        LastWrite last = (participant != null) ? participant.lastWrite : null;
+        if (participant != null && last != null) {
+            CommitInterceptor.install(execution, () -> participant.writeAndCommit(last, execution));
+        }
+        else {
+            ThreadTransactions.committing(execution);
         }
     }
 
-    private void write() {
+    /** The hub has then joined the very connection that the manager commits. */
+    private boolean hasOnlyOneConnection() {
+        return this.resources.stream().filter(ConnectionHolder.class::isInstance).count() == 1;
+    }
+
+    private void write(boolean mayCombine) {
         if (this.veto != null) {
             throw new ChildStateException(this.child.key(),
                     "could not join the transaction: " + FailureText.of(this.veto), this.veto);
@@ -254,10 +275,46 @@ public final class TransactionParticipant implements TransactionSynchronization 
                 this.readOnly = true;
                 this.unit.transaction().restrict(READ_ONLY);
             }
-            this.written = this.unit.writeIn(shared);
+            this.written = this.unit.writeIn(shared,
+                    (commit) -> writeState(Objects.requireNonNull(shared), commit, mayCombine));
         }
         catch (TransientDataAccessException ex) {
             this.unit.writeFailed(ex);
+            throw ex;
+        }
+    }
+
+    private boolean writeState(SharedTransaction shared, TransactionalStore.Commit commit, boolean mayCombine) {
+        this.lastWrite = mayCombine ? shared.combineWithCommit(commit) : null;
+        return this.lastWrite != null || shared.write(commit);
+    }
+
+    /**
+     * Runs within the connection's {@code commit()}, and fails as a separate write would.
+     */
+    private void writeAndCommit(LastWrite last, TransactionExecution transaction) throws SQLException {
+        Consumer<Boolean> adoption = this.written;
+        // After a failed write, there is no commit to revoke.
+        this.written = null;
+        try (StoreWait _ = StoreWait.begin()) {
+            if (!last.writeAndCommit()) {
+                throw this.unit.fenced();
+            }
+            this.written = adoption;
+            ThreadTransactions.committing(transaction);
+        }
+        catch (TransientDataAccessException ex) {
+            this.unit.writeFailed(ex);
+            throw ex;
+        }
+        catch (SQLException ex) {
+            this.written = adoption;
+            ThreadTransactions.committing(transaction);
+            if (last.isConnectionLost()) {
+                // The connection may have been lost long before. Unless the write can be
+                // revoked, the child restarts.
+                this.unit.lostConnection();
+            }
             throw ex;
         }
     }

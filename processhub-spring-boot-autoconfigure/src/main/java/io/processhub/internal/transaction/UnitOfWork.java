@@ -451,9 +451,12 @@ public class UnitOfWork {
      * Write the current scope's changes directly before it commits.
      * @param shared the scope's connection, or {@code null} if it has none to the hub's
      * database
+     * @param stateWriter writes the state on that connection, at the latest with the
+     * commit
      * @return receives whether the scope has committed
      */
-    Consumer<Boolean> writeIn(TransactionalStore.@Nullable SharedTransaction shared) {
+    Consumer<Boolean> writeIn(TransactionalStore.@Nullable SharedTransaction shared,
+            Predicate<TransactionalStore.Commit> stateWriter) {
         Changes changes = this.transaction.prepare();
         ChildState stored = this.child.state();
         Consumer<Boolean> adoption = (_) -> {
@@ -462,17 +465,14 @@ public class UnitOfWork {
             lock();
         }
         if (shared != null && stored != null) {
-            adoption = stored.writeIn(shared, changes);
+            adoption = stored.writeIn(shared, changes, stateWriter);
         }
         else if (shared != null && !changes.messages().isEmpty() && (isStaleSender()
                 || !shared.write(TransactionalStore.Commit.of(changes.messages())) || isStaleSender())) {
             adoption = null;
         }
         if (adoption == null) {
-            String problem = "this instance has been replaced, its message has been canceled, or the database has lost an earlier commit";
-            Optional.ofNullable(stored).ifPresent((state) -> state.abandon(problem));
-            throw new ChildStateException(this.child.key(), "the transaction was rolled back, because " + problem,
-                    null);
+            throw fenced();
         }
         return adoption.andThen((committed) -> {
             if (committed) {
@@ -480,6 +480,13 @@ public class UnitOfWork {
                 committed(changes);
             }
         });
+    }
+
+    /** End an instance whose write has not met its conditions, and return the failure. */
+    ChildStateException fenced() {
+        String problem = "this instance has been replaced, its message has been canceled, or the database has lost an earlier commit";
+        Optional.ofNullable(this.child.state()).ifPresent((state) -> state.abandon(problem));
+        return new ChildStateException(this.child.key(), "the transaction was rolled back, because " + problem, null);
     }
 
     /**

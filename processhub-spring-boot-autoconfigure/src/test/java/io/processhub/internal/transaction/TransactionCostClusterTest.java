@@ -9,10 +9,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 import javax.net.SocketFactory;
@@ -20,6 +23,7 @@ import javax.net.SocketFactory;
 import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
+import io.processhub.HubMessage;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.store.jdbc.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
@@ -37,6 +41,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static io.processhub.internal.transaction.Accounts.script;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -80,11 +86,19 @@ class TransactionCostClusterTest {
      * Return the least of several counts, because the pool validates idle connections.
      */
     private static int roundTrips(Handle account) throws Refused {
+        return roundTrips(account, (_) -> {
+        });
+    }
+
+    private static int roundTrips(Handle account, Consumer<Accounts.Bean> more) throws Refused {
         AtomicInteger least = new AtomicInteger(Integer.MAX_VALUE);
         for (long amount : LongStream.range(0, 20).toArray()) {
             account.call().plain(script((a) -> {
                 int before = requests.get();
-                a.transaction(Propagation.REQUIRED, (_) -> a.book(amount));
+                a.transaction(Propagation.REQUIRED, (_) -> {
+                    a.book(amount);
+                    more.accept(a);
+                });
                 least.accumulateAndGet(requests.get() - before, Math::min);
             }));
         }
@@ -95,7 +109,7 @@ class TransactionCostClusterTest {
     @Test
     void idleTimeoutOfTheRoleSavesARoundTripAndStillReleasesLocks() throws Refused {
         Handle account = limited.create("durable");
-        assertThat(roundTrips(account)).isEqualTo(3);
+        assertThat(roundTrips(account)).isEqualTo(2);
         assertThatThrownBy(() -> account.call().transactional(script((a) -> {
             a.book(100);
             // This statement waits for the lock on the uncommitted row.
@@ -108,11 +122,42 @@ class TransactionCostClusterTest {
     }
 
     @Test
+    void messagesShareTheRoundTripOfTheCommit() throws Refused {
+        Handle receiver = limited.create("durable");
+        HubMessage later = receiver.message((a) -> a.add(1)).after(Duration.ofDays(1));
+        assertThat(roundTrips(limited.create("durable"), (a) -> a.hub().send(later))).isEqualTo(2);
+        assertThat(receiver.inbox()).hasSize(20);
+    }
+
+    @Test
+    void keyAndDeliveredMessageShareTheRoundTripOfTheCommit() throws Refused {
+        Handle account = limited.create("durable");
+        BlockingQueue<Integer> trips = new LinkedBlockingQueue<>();
+        String booking = script((a) -> {
+            a.book(a.amounts().size());
+            int before = requests.get();
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    trips.add(requests.get() - before);
+                }
+            });
+        });
+        account.keyed("key").transactional(booking);
+        limited.hub().send(HubMessage.toChild(Accounts.Account.class, account.id(), (a) -> a.transactional(booking)));
+        await().until(() -> trips.size() == 2);
+        assertThat(trips).containsExactly(1, 1);
+        assertThat(account.inbox()).isEmpty();
+        account.keyed("key").transactional(booking);
+        account.assertBooked(0L, 1L);
+    }
+
+    @Test
     void idleTimeoutInTheUrlSavesARoundTrip() throws Refused {
         admin.execute("create database options");
         try (AccountCluster cluster = new AccountCluster(server.url().replace("/postgres", "/options") + OBSERVED
                 + "&options=-c%20idle_in_transaction_session_timeout=30s")) {
-            assertThat(roundTrips(cluster.create("durable"))).isEqualTo(3);
+            assertThat(roundTrips(cluster.create("durable"))).isEqualTo(2);
         }
     }
 
@@ -122,11 +167,11 @@ class TransactionCostClusterTest {
         String url = server.url().replace("/postgres", "/other") + OBSERVED;
         try (AccountCluster cluster = new AccountCluster(
                 url + "&options=-c%20idle_in_transaction_session_timeout=24h")) {
-            assertThat(roundTrips(cluster.create("durable"))).isEqualTo(4);
+            assertThat(roundTrips(cluster.create("durable"))).isEqualTo(3);
         }
         try (AccountCluster cluster = new AccountCluster(url,
                 "spring.datasource.hikari.connection-init-sql=set idle_in_transaction_session_timeout = 9000")) {
-            assertThat(roundTrips(cluster.create("durable"))).isEqualTo(5);
+            assertThat(roundTrips(cluster.create("durable"))).isEqualTo(4);
         }
     }
 

@@ -21,7 +21,6 @@ import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.ConnectionWatch;
-import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;
 import io.processhub.internal.store.ConditionalEntityStore.Write;
@@ -33,7 +32,9 @@ import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.store.jdbc.dialect.CombinedCommit;
 import io.processhub.internal.store.jdbc.dialect.CombinedStatements;
+import io.processhub.internal.store.jdbc.dialect.Dialects;
 import io.processhub.internal.store.jdbc.dialect.EntityTable;
 import io.processhub.internal.store.jdbc.dialect.RowAddresses;
 import io.processhub.internal.store.jdbc.dialect.Sql;
@@ -336,18 +337,43 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     /** Write a state and its key without planner settings. Messages need them. */
     private boolean applyShared(SqlSession session, Commit commit) throws SQLException {
-        Attachments others = commit.attachments();
         CombinedStatements combined = session.dialect().combinedStatements();
-        if (combined == null || !(commit.write() instanceof Replace write) || others.purge()
-                || !others.messages().isEmpty() || others.receipts().size() > 1
-                || this.entities.addresses().areUseful()) {
+        if (combined == null || !(commit.write() instanceof Replace write) || commit.attachments().purge()
+                || !hasAtMostAKey(commit) || this.entities.addresses().areUseful()) {
             return apply(session, List.of(commit));
         }
-        Sql sql = combined.replaceOrRollBack(this.entities, write);
-        if (!others.receipts().isEmpty()) {
-            sql.add("; ").add(this.keys.upsert(session.dialect(), keysOf(commit, write).entrySet()));
-        }
+        Sql sql = withKey(session, combined.replaceOrRollBack(this.entities, write), commit, write);
         return session.update(sql, (row) -> row.getLong(1)).contains(write.entry().version());
+    }
+
+    private static boolean hasAtMostAKey(Commit commit) {
+        return commit.attachments().messages().isEmpty() && commit.attachments().receipts().size() <= 1;
+    }
+
+    private Sql withKey(SqlSession session, Sql sql, Commit commit, Replace write) {
+        return commit.attachments().receipts().isEmpty() ? sql
+                : sql.add("; ").add(this.keys.upsert(session.dialect(), keysOf(commit, write).entrySet()));
+    }
+
+    private @Nullable LastWrite combineWithCommit(SqlSession session, Commit commit) throws SQLException {
+        CombinedStatements combined = session.dialect().combinedStatements();
+        if (combined == null || !(commit.write() instanceof Replace write) || commit.attachments().purge()
+                || this.entities.addresses().areUseful() || !Dialects.commitsDirectly(session.connection())) {
+            return null;
+        }
+        if (hasAtMostAKey(commit)) {
+            return new CombinedCommit(session,
+                    withKey(session, combined.replaceOrFail(this.entities, write), commit, write), false,
+                    JdbcTransactionalStore::translate);
+        }
+        if (!isOneStatement(session, List.of(commit))) {
+            return null;
+        }
+        return new CombinedCommit(session,
+                combined.replaceWithAttachmentsOrFail(this.entities, write,
+                        new CombinedStatements.Keys(this.keys.table(), keysOf(commit, write), this.keys::id),
+                        this.messages.writer().changesOf(List.of(commit))),
+                true, JdbcTransactionalStore::translate);
     }
 
     private static Map<KeyId, Receipt> keysOf(Commit commit, Write write) {
@@ -477,6 +503,17 @@ public final class JdbcTransactionalStore implements TransactionalStore {
                 sql.prepareToEnd();
                 return applyShared(sql, commit);
             });
+        }
+
+        @Override
+        public @Nullable LastWrite combineWithCommit(Commit commit) {
+            this.joined.requireConfirmed();
+            try {
+                return JdbcTransactionalStore.this.combineWithCommit(this.joined.session(), commit);
+            }
+            catch (SQLException ex) {
+                throw translate(ex);
+            }
         }
 
         @Override

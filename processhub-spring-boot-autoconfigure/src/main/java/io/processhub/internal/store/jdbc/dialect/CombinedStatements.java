@@ -34,6 +34,13 @@ public final class CombinedStatements {
      */
     private static final String IF_WRITTEN = " where (child_key in (select child_key from written)) is true";
 
+    /**
+     * Plain SQL cannot raise an error, but a failed cast shows its text in the server's
+     * log.
+     */
+    private static final String FAIL_UNLESS_WRITTEN = "select cast(case when count(*) = 1 then '1'"
+            + " else 'ProcessHub has fenced this transaction' end as integer) from written";
+
     private static final String GIVEN = "child_key, content, epoch, version, alarm_at, written_at, old_epoch, min_version, max_version";
 
     /** The idempotency keys of some rows, and how the ID of each is computed. */
@@ -82,6 +89,15 @@ public final class CombinedStatements {
     }
 
     /**
+     * Replace one row, and raise {@link CombinedCommit#FENCED} unless it meets the
+     * condition.
+     */
+    public Sql replaceOrFail(EntityTable table, Replace row) {
+        return new Sql("with written as (").add(replaceOrRollBack(table, row))
+            .add(") " + FAIL_UNLESS_WRITTEN + " where version = ?", row.entry().version());
+    }
+
+    /**
      * Lock one row, and select it unless it meets the condition. If it is selected, the
      * transaction must be rolled back.
      */
@@ -120,6 +136,22 @@ public final class CombinedStatements {
      */
     public int replaceWithAttachments(SqlSession session, EntityTable table, List<Replace> rows, Keys keys,
             Messages messages) throws SQLException {
+        boolean addressed = table.addresses().areUseful();
+        Sql sql = withAttachments(table, rows, keys, messages, addressed);
+        return addressed ? executeAtAddresses(session, table, sql)
+                : session.update(sql.add(" select count(*) from written"), (count) -> count.getInt(1)).getFirst();
+    }
+
+    /**
+     * Do the same for one row, and raise {@link CombinedCommit#FENCED} unless it is
+     * replaced.
+     */
+    public Sql replaceWithAttachmentsOrFail(EntityTable table, Replace row, Keys keys, Messages messages) {
+        return withAttachments(table, List.of(row), keys, messages, false).add(" " + FAIL_UNLESS_WRITTEN);
+    }
+
+    private static Sql withAttachments(EntityTable table, List<Replace> rows, Keys keys, Messages messages,
+            boolean addressed) {
         Sql sql = new Sql(PostgresDialect.CACHED_PLAN + "with ");
         Sql condition = new Sql("true");
         if (!messages.consumed().isEmpty()) {
@@ -129,7 +161,6 @@ public final class CombinedStatements {
                     Sql.textColumns(messages.consumed()));
             condition = new Sql("(select count(distinct slot) from held) = ?", messages.consumed().size());
         }
-        boolean addressed = table.addresses().areUseful();
         sql.add(addressed ? writtenAtAddresses(table, rows, condition)
                 : new Sql("written as (").add(upsert(table, rows, condition)).add(" returning e.child_key)"));
         if (!keys.receipts().isEmpty()) {
@@ -142,8 +173,7 @@ public final class CombinedStatements {
         if (!messages.sent().isEmpty()) {
             sql.add(insertMessages(messages));
         }
-        return addressed ? executeAtAddresses(session, table, sql)
-                : session.update(sql.add(" select count(*) from written"), (count) -> count.getInt(1)).getFirst();
+        return sql;
     }
 
     /**

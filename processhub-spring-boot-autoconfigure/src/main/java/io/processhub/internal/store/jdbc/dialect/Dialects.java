@@ -34,6 +34,11 @@ public final class Dialects {
         .<Class<?>>map((name) -> ClassUtils.resolveClassName(name, Dialects.class.getClassLoader()))
         .toList();
 
+    private static final @Nullable Class<?> HIKARI_PROXY = ClassUtils
+        .isPresent("com.zaxxer.hikari.pool.ProxyConnection", Dialects.class.getClassLoader())
+                ? ClassUtils.resolveClassName("com.zaxxer.hikari.pool.ProxyConnection", Dialects.class.getClassLoader())
+                : null;
+
     private Dialects() {
     }
 
@@ -78,6 +83,17 @@ public final class Dialects {
             }
         }
         return target.unwrap(Connection.class);
+    }
+
+    /**
+     * Return whether only Spring and HikariCP stand between a connection and its driver.
+     * Any other wrapper could do work of its own in {@code commit()}.
+     */
+    public static boolean commitsDirectly(Connection connection) throws SQLException {
+        Connection target = DataSourceUtils.getTargetConnection(connection);
+        Connection pooled = (HIKARI_PROXY != null && HIKARI_PROXY.isInstance(target)) ? target.unwrap(Connection.class)
+                : target;
+        return CONNECTION_TYPES.stream().anyMatch((type) -> type.isInstance(pooled)) && pooled == physical(pooled);
     }
 
     /** Return the server's ID of the session of a driver's connection, or -1. */

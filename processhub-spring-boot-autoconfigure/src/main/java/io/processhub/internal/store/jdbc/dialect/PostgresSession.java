@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
 
 import io.processhub.internal.time.Time;
@@ -33,7 +34,11 @@ final class PostgresSession extends SqlSession {
      */
     private static final String ROUTINE = "serverErrorMessage.routine";
 
-    private static final List<String> BORROWED_SETTINGS = List.of("enable_seqscan", "plan_cache_mode", "lock_timeout");
+    private static final String LOCK_TIMEOUT = "lock_timeout";
+
+    private static final List<String> PLANNER = List.of("enable_seqscan", "plan_cache_mode");
+
+    private static final List<String> PLANNER_AND_LOCKS = List.of("enable_seqscan", "plan_cache_mode", LOCK_TIMEOUT);
 
     /** An administrator or the application can change the idle timeout of a session. */
     private static final Duration OWN_TIMEOUT_AGE = Duration.ofMinutes(1);
@@ -59,7 +64,12 @@ final class PostgresSession extends SqlSession {
     private record OwnTimeout(Duration timeout, long validUntil) {
     }
 
-    private record SharedText(String sql, Duration timeout, boolean ending, boolean shortensIdleTime) {
+    /**
+     * A statement within the application's transaction.
+     *
+     * @param borrowed the settings that it changes, and restores afterward
+     */
+    private record SharedText(String sql, List<String> borrowed, Duration timeout, boolean shortensIdleTime) {
     }
 
     PostgresSession(Connection connection, Dialect dialect, Duration timeout, CommitGuard guard) {
@@ -100,10 +110,25 @@ final class PostgresSession extends SqlSession {
         return update(new Sql("").add(update).add("; ").add(query), reader);
     }
 
+    /**
+     * Execute a write and commit the application's transaction. Only the write gets a
+     * timeout, because canceling the commit would end its wait for a synchronous standby.
+     */
+    void commitWith(Sql write, boolean scans) throws SQLException {
+        List<String> borrowed = scans ? PLANNER_AND_LOCKS : List.of(LOCK_TIMEOUT);
+        String text = sharedTexts.get(new SharedText(qualified(write), borrowed, timeout(), false));
+        try (PreparedStatement statement = connection().prepareStatement(text + "; commit")) {
+            write.bind(statement, dialect());
+            readResults(statement, null);
+            requireReplicated(statement.getWarnings());
+        }
+    }
+
     @Override
     int send(String text, Sql sql, @Nullable RowReader<?> reader) throws SQLException {
         if (isShared()) {
-            return super.send(sharedTexts.get(new SharedText(text, timeout(), isEnding(), shortensIdleTime())), sql,
+            List<String> borrowed = isPlain(text) ? List.of() : isEnding() ? PLANNER_AND_LOCKS : PLANNER;
+            return super.send(sharedTexts.get(new SharedText(text, borrowed, timeout(), shortensIdleTime())), sql,
                     reader);
         }
         if (isInTransaction()) {
@@ -249,27 +274,22 @@ final class PostgresSession extends SqlSession {
         return sql.startsWith("insert ") || sql.startsWith("show ") || sql.startsWith("set local idle");
     }
 
-    /**
-     * Adapt a statement to the application's transaction. One that is ending also gets
-     * short timeouts.
-     */
+    /** Adapt a statement to the application's transaction. */
     private static String borrowSettings(SharedText text) {
         String idle = text.shortensIdleTime() ? idleLimit(idleTimeBeforeCommit(text.timeout())) + "; " : "";
-        if (isPlain(text.sql())) {
+        if (text.borrowed().isEmpty()) {
             return idle + text.sql();
         }
-        List<String> before = new ArrayList<>(copySettings("", "processhub."));
-        before.add(set("enable_seqscan", "'off'"));
-        before.add(set("plan_cache_mode", "'force_generic_plan'"));
-        if (text.ending()) {
-            before.add(set("lock_timeout", "'" + text.timeout().toMillis() + "'"));
-        }
+        Map<String, String> values = Map.of("enable_seqscan", "'off'", "plan_cache_mode", "'force_generic_plan'",
+                LOCK_TIMEOUT, "'" + text.timeout().toMillis() + "'");
+        List<String> before = new ArrayList<>(copySettings(text.borrowed(), "", "processhub."));
+        text.borrowed().forEach((name) -> before.add(set(name, Objects.requireNonNull(values.get(name)))));
         return idle + String.join("; ", evaluate(before), text.sql().replace(PostgresDialect.CACHED_PLAN, ""),
-                evaluate(copySettings("processhub.", "")));
+                evaluate(copySettings(text.borrowed(), "processhub.", "")));
     }
 
-    private static List<String> copySettings(String fromPrefix, String toPrefix) {
-        return BORROWED_SETTINGS.stream()
+    private static List<String> copySettings(List<String> names, String fromPrefix, String toPrefix) {
+        return names.stream()
             .map((name) -> set(toPrefix + name, "current_setting('" + fromPrefix + name + "')"))
             .toList();
     }

@@ -229,12 +229,17 @@ public class SqlSession {
     }
 
     private int execute(Sql sql, @Nullable RowReader<?> reader) throws SQLException {
-        int count = send((this.qualifier != null) ? this.qualifier.apply(sql.text()) : sql.text(), sql, reader);
+        int count = send(qualified(sql), sql, reader);
         responded();
         if (shortensIdleTime() && this.idleLimit != null) {
             this.idleLimit = new IdleLimit(this.timeout, "processhub.durability.time-limit", Time.nanos());
         }
         return count;
+    }
+
+    /** Return the text of a statement, with the hub's schema if that is needed. */
+    final String qualified(Sql sql) {
+        return (this.qualifier != null) ? this.qualifier.apply(sql.text()) : sql.text();
     }
 
     /** Send a statement with the given text instead of its own. */
