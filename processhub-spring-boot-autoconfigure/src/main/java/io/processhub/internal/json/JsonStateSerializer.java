@@ -2,6 +2,7 @@ package io.processhub.internal.json;
 
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -95,11 +96,12 @@ public final class JsonStateSerializer implements StateSerializer {
         }
         try {
             StateTrees trees = new StateTrees(this.json);
-            UnknownFields fields = findUnknown(this.json.exactTree(stored), reading, type, trees);
-            JsonNode merged = trees.write(deserialize(next, type), type);
+            UnknownFields fields = findUnknown(this.json.exactTree(stored), trees.write(reading.state(), type).tree(),
+                    reading, type, trees);
+            JsonNode merged = trees.write(deserialize(next, type), type).tree();
             fields.copyTo(merged);
             byte[] bytes = this.json.bytes(merged, JsonNode.class);
-            requireReadable(bytes, reading, next, type);
+            requireReadable(bytes, merged, reading, next, type);
             return bytes;
         }
         catch (IllegalStateException ex) {
@@ -113,7 +115,7 @@ public final class JsonStateSerializer implements StateSerializer {
         }
     }
 
-    private UnknownFields findUnknown(JsonNode stored, Reading reading, Type type, StateTrees trees) {
+    private UnknownFields findUnknown(JsonNode stored, JsonNode known, Reading reading, Type type, StateTrees trees) {
         Assert.state(StateVersions.of(type).isCurrent(stored), "it has another @StateVersion");
         Set<String> names = new HashSet<>(reading.nulls());
         reading.unknown().forEach((owner, own) -> {
@@ -122,22 +124,24 @@ public final class JsonStateSerializer implements StateSerializer {
                             + " also lacks a field, so one may have been renamed"));
             names.addAll(own);
         });
-        return new UnknownFields(stored, trees.write(reading.state(), type), names, this.discarded, trees);
+        return new UnknownFields(stored, known, names, this.discarded, trees);
     }
 
     /** Verify that the next read accepts a merged state, and finds the same fields. */
-    private void requireReadable(byte[] bytes, Reading before, byte[] next, Type type) throws IOException {
+    private void requireReadable(byte[] bytes, JsonNode merged, Reading before, byte[] next, Type type)
+            throws IOException {
         Reading after = read(bytes, type, true);
-        byte[] known = serialize(after.state(), type);
+        StateTrees trees = new StateTrees(this.json);
+        StateTrees.Written known = trees.write(after.state(), type);
         // A name that is unknown to one class may be an alias in another.
-        Assert.state(JsonTrees.agree(this.json.exactTree(next), this.json.exactTree(known)),
+        Assert.state(Arrays.equals(next, known.bytes()) || JsonTrees.agree(this.json.exactTree(next), known.tree()),
                 "they would change a field that this release has");
         after.unknown()
             .forEach((owner, names) -> Assert.state(before.unknown().getOrDefault(owner, Set.of()).containsAll(names),
                     () -> "they would move to another class, " + owner.getName()));
         try {
             if (!after.unknown().isEmpty()) {
-                findUnknown(this.json.exactTree(bytes), after, type, new StateTrees(this.json));
+                findUnknown(merged, known.tree(), after, type, trees);
             }
         }
         catch (IllegalStateException ex) {

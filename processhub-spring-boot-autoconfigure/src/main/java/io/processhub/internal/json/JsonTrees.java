@@ -7,9 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -29,8 +30,13 @@ final class JsonTrees {
      */
     static boolean agree(JsonNode one, JsonNode other) {
         if (one.isObject() && other.isObject()) {
-            return one.propertyStream()
-                .allMatch((field) -> !other.has(field.getKey()) || agree(field.getValue(), other.get(field.getKey())));
+            for (Map.Entry<String, JsonNode> field : one.properties()) {
+                JsonNode counterpart = other.get(field.getKey());
+                if (counterpart != null && !agree(field.getValue(), counterpart)) {
+                    return false;
+                }
+            }
+            return true;
         }
         if (one.isArray() && other.isArray()) {
             return one.size() == other.size() && counterparts(one, other).stream().noneMatch(JsonNode::isMissingNode);
@@ -40,11 +46,27 @@ final class JsonTrees {
 
     /** Return the agreeing element of another array, or a missing node, for each one. */
     static List<JsonNode> counterparts(JsonNode array, JsonNode other) {
+        List<JsonNode> found = new ArrayList<>(array.size());
+        int common = Math.min(array.size(), other.size());
+        while (found.size() < common && agree(array.get(found.size()), other.get(found.size()))) {
+            found.add(other.get(found.size()));
+        }
+        if (found.size() < array.size()) {
+            found.addAll(search(rest(array, found.size()), rest(other, found.size())));
+        }
+        return found;
+    }
+
+    private static List<JsonNode> rest(JsonNode array, int first) {
+        return array.valueStream().skip(first).toList();
+    }
+
+    private static List<JsonNode> search(List<JsonNode> elements, List<JsonNode> candidates) {
         // The index avoids a search if a set has been reordered.
-        JsonNode shared = sharedFields(List.of(array, other));
-        Map<Long, List<JsonNode>> index = other.valueStream()
+        JsonNode shared = sharedFields(Stream.concat(elements.stream(), candidates.stream()).toList());
+        Map<Long, List<JsonNode>> index = candidates.stream()
             .collect(Collectors.groupingBy((one) -> hashOf(one, shared), Collectors.toCollection(LinkedList::new)));
-        return array.valueStream()
+        return elements.stream()
             .map((one) -> removeAgreeing(index.getOrDefault(hashOf(one, shared), List.of()), one))
             .toList();
     }
@@ -64,12 +86,21 @@ final class JsonTrees {
 
     /** Return a hash that is equal for values that agree. */
     private static long hashOf(JsonNode value, JsonNode shared) {
-        LongStream parts = value.isArray() ? value.valueStream().mapToLong((one) -> hashOf(one, shared)).sorted()
-                : value.isObject()
-                        ? shared.propertyStream()
-                            .mapToLong((field) -> hashOf(value.path(field.getKey()), field.getValue()))
-                        : LongStream.of(value.hashCode());
-        return parts.reduce(0, (hash, part) -> hash * 1_000_003 + part);
+        if (value.isArray()) {
+            return value.valueStream().mapToLong((one) -> hashOf(one, shared)).sorted().reduce(0, JsonTrees::combine);
+        }
+        if (!value.isObject()) {
+            return value.hashCode();
+        }
+        long hash = 0;
+        for (Map.Entry<String, JsonNode> field : shared.properties()) {
+            hash = combine(hash, hashOf(value.path(field.getKey()), field.getValue()));
+        }
+        return hash;
+    }
+
+    private static long combine(long hash, long part) {
+        return hash * 1_000_003 + part;
     }
 
     private static JsonNode removeAgreeing(List<JsonNode> candidates, JsonNode element) {
@@ -85,22 +116,11 @@ final class JsonTrees {
 
     /** Return the path of a field that a value lacks and another has, if any. */
     static @Nullable String findMissingField(JsonNode value, JsonNode other) {
-        Map<String, Integer> surplus = new LinkedHashMap<>();
-        countPaths(value, "state", 1, surplus);
-        countPaths(other, "state", -1, surplus);
-        return surplus.keySet().stream().filter((path) -> surplus.getOrDefault(path, 0) < 0).findFirst().orElse(null);
-    }
-
-    /** The elements of an array share their paths, because their order may differ. */
-    private static void countPaths(JsonNode value, String path, int weight, Map<String, Integer> counts) {
-        if (value.isArray()) {
-            value.forEach((element) -> countPaths(element, path, weight, counts));
-        }
-        value.forEachEntry((name, inner) -> {
-            String below = path + '.' + name;
-            counts.merge(below, weight, Integer::sum);
-            countPaths(inner, below, weight, counts);
-        });
+        PathCounts surplus = new PathCounts();
+        surplus.add(value, 1);
+        surplus.add(other, -1);
+        String path = surplus.findNegative();
+        return (path != null) ? "state" + path : null;
     }
 
     /** Add the outermost objects within some values. */
@@ -109,7 +129,7 @@ final class JsonTrees {
             if (value.isObject()) {
                 objects.add(value);
             }
-            else {
+            else if (value.isArray()) {
                 addObjects(value, objects);
             }
         }
@@ -136,6 +156,48 @@ final class JsonTrees {
             }
         }
         return null;
+    }
+
+    /**
+     * How often each path occurs. The elements of an array share their paths, because
+     * their order may differ.
+     */
+    private static final class PathCounts {
+
+        private @Nullable Map<String, PathCounts> fields;
+
+        private int count;
+
+        void add(JsonNode value, int weight) {
+            if (value.isArray()) {
+                value.forEach((element) -> add(element, weight));
+            }
+            else if (value.isObject()) {
+                Map<String, PathCounts> known = Objects.requireNonNullElseGet(this.fields, LinkedHashMap::new);
+                this.fields = known;
+                value.forEachEntry((name, inner) -> {
+                    PathCounts below = known.computeIfAbsent(name, (_) -> new PathCounts());
+                    below.count += weight;
+                    below.add(inner, weight);
+                });
+            }
+        }
+
+        @Nullable String findNegative() {
+            if (this.count < 0) {
+                return "";
+            }
+            for (Map.Entry<String, PathCounts> field : Objects
+                .requireNonNullElse(this.fields, Map.<String, PathCounts>of())
+                .entrySet()) {
+                String path = field.getValue().findNegative();
+                if (path != null) {
+                    return "." + field.getKey() + path;
+                }
+            }
+            return null;
+        }
+
     }
 
 }

@@ -1,12 +1,12 @@
 package io.processhub.internal.json;
 
 import java.lang.reflect.Type;
+import java.nio.LongBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -29,7 +29,11 @@ final class StateTrees {
         this.json = json;
     }
 
-    JsonNode write(Object state, Type type) {
+    /** A state in both forms. */
+    record Written(byte[] bytes, JsonNode tree) {
+    }
+
+    Written write(Object state, Type type) {
         Map<JsonPointer, Class<?>> written = new HashMap<>();
         byte[] bytes = this.json.bytes(state, type, (generator) -> new JsonGeneratorDelegate(generator) {
 
@@ -51,9 +55,10 @@ final class StateTrees {
             }
 
         });
-        JsonNode tree = this.json.exactTree(StateVersions.of(type).stamp(bytes));
+        byte[] stamped = StateVersions.of(type).stamp(bytes);
+        JsonNode tree = this.json.exactTree(stamped);
         written.forEach((path, source) -> this.classes.put(tree.at(path), source));
-        return tree;
+        return new Written(stamped, tree);
     }
 
     Class<?> classOf(JsonNode node) {
@@ -68,17 +73,38 @@ final class StateTrees {
 
     /** Return a number that only equal values share, whatever the order of their sets. */
     int contentOf(JsonNode node) {
+        if (!node.isContainer()) {
+            return numberOf(node);
+        }
         Integer content = this.contents.get(node);
         if (content == null) {
-            Stream<String> parts = node.isArray() ? node.valueStream().map((one) -> String.valueOf(contentOf(one)))
-                    : node.propertyStream().map((field) -> field.getKey() + "=" + contentOf(field.getValue()));
-            boolean ordered = node.isArray() && classOf(node) != Set.class;
-            Object key = node.isContainer() ? List.of(classOf(node), (ordered ? parts : parts.sorted()).toList())
-                    : node;
-            content = this.numbers.computeIfAbsent(key, (_) -> this.numbers.size());
+            content = numberOf(new Content(classOf(node), partsOf(node)));
             this.contents.put(node, content);
         }
         return content;
+    }
+
+    /** Return a number for each element, or for each field together with its name. */
+    private LongBuffer partsOf(JsonNode container) {
+        LongBuffer parts = LongBuffer.allocate(container.size());
+        if (container.isArray()) {
+            container.forEach((element) -> parts.put(contentOf(element)));
+        }
+        else {
+            container
+                .forEachEntry((name, value) -> parts.put((long) numberOf(name) << Integer.SIZE | contentOf(value)));
+        }
+        if (container.isObject() || classOf(container) == Set.class) {
+            Arrays.sort(parts.array());
+        }
+        return parts.flip();
+    }
+
+    private int numberOf(Object key) {
+        return this.numbers.computeIfAbsent(key, (_) -> this.numbers.size() + 1);
+    }
+
+    private record Content(Class<?> source, LongBuffer parts) {
     }
 
 }

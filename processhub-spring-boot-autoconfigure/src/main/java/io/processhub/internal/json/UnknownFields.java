@@ -82,7 +82,7 @@ final class UnknownFields {
     }
 
     private void collect(JsonNode stored, JsonNode known) {
-        if (this.names.stream().allMatch((name) -> stored.findValue(name) == null)) {
+        if (!stored.isContainer() || !hasUnknownName(stored)) {
             return;
         }
         if (known.getNodeType() != stored.getNodeType()) {
@@ -111,15 +111,32 @@ final class UnknownFields {
                 }
             });
             // A null may belong to a field that was renamed, and is then dropped.
-            if (own.values().stream().anyMatch(UnknownFields::isSet)
-                    || known.propertyNames().stream().allMatch(stored::has)) {
+            if (isAnySet(own) || known.propertyNames().stream().allMatch(stored::has)) {
                 this.fields.put(known, own);
             }
         }
     }
 
+    private boolean hasUnknownName(JsonNode value) {
+        for (String name : this.names) {
+            if (value.has(name) || value.findValue(name) != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static boolean isSet(JsonNode value) {
         return !value.isNull();
+    }
+
+    private static boolean isAnySet(Map<String, JsonNode> fields) {
+        for (JsonNode value : fields.values()) {
+            if (isSet(value)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -206,12 +223,24 @@ final class UnknownFields {
 
     private void compareParts(JsonNode before, JsonNode after) {
         boolean map = this.trees.classOf(before) == Map.class || this.trees.classOf(after) == Map.class;
-        Stream.concat(before.propertyNames().stream(), after.propertyNames().stream()).distinct().forEach((name) -> {
-            if (map) {
-                Stream.of(before.path(name), after.path(name)).forEach((value) -> this.keys.put(value, name));
+        for (String name : before.propertyNames()) {
+            compareField(name, before.path(name), after.path(name), map);
+        }
+        for (String name : after.propertyNames()) {
+            if (!before.has(name)) {
+                compareField(name, before.path(name), after.path(name), map);
             }
-            compare(before.path(name), after.path(name), map);
-        });
+        }
+    }
+
+    private void compareField(String name, JsonNode before, JsonNode after, boolean inMap) {
+        if (before.isContainer() || after.isContainer()) {
+            if (inMap) {
+                this.keys.put(before, name);
+                this.keys.put(after, name);
+            }
+            compare(before, after, inMap);
+        }
     }
 
     /**
@@ -224,7 +253,7 @@ final class UnknownFields {
         unmatched(before).collect(Collectors.groupingBy(key)).forEach((shared, sources) -> {
             List<JsonNode> targets = next.getOrDefault(shared, List.of());
             if (ordered && targets.size() >= sources.size() || !targets.isEmpty() && targets.size() <= sources.size()
-                    && sources.stream().map(this::valuesWithin).distinct().count() == 1) {
+                    && (sources.size() == 1 || sources.stream().map(this::valuesWithin).distinct().count() == 1)) {
                 for (int i = 0; i < Math.min(sources.size(), targets.size()); i++) {
                     compare(sources.get(i), targets.get(i), false);
                 }
@@ -248,7 +277,7 @@ final class UnknownFields {
     }
 
     private boolean hasValues(JsonNode object) {
-        return fieldsOf(object).values().stream().anyMatch(UnknownFields::isSet);
+        return isAnySet(fieldsOf(object));
     }
 
     private Set<String> namesWithValues(JsonNode object) {

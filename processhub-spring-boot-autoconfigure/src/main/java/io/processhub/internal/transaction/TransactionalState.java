@@ -3,6 +3,7 @@ package io.processhub.internal.transaction;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.function.UnaryOperator;
 import io.processhub.ChildStateException;
 import io.processhub.State;
 import io.processhub.internal.state.ChildState;
+import io.processhub.internal.state.StateCodec;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.store.TransactionalStore;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,9 @@ public final class TransactionalState extends StateBinding implements State<Obje
 
     /** Whether a stored value has had fields that only another release has. */
     private volatile boolean hasUnknownFields;
+
+    /** The last bytes whose unknown fields a write has shown can be kept. */
+    private volatile byte @Nullable [] verified;
 
     public TransactionalState(Child child, ChildState stored, Type type) {
         super(child);
@@ -71,7 +76,9 @@ public final class TransactionalState extends StateBinding implements State<Obje
     }
 
     Object decode(byte[] bytes) {
-        return child().checkpoints().bytes().readKeeping(key(), bytes, this.type, () -> this.hasUnknownFields = true);
+        StateCodec codec = child().checkpoints().bytes();
+        return Arrays.equals(bytes, this.verified) ? codec.read(key(), bytes, this.type)
+                : codec.readKeeping(key(), bytes, this.type, () -> this.hasUnknownFields = true);
     }
 
     /**
@@ -80,10 +87,14 @@ public final class TransactionalState extends StateBinding implements State<Obje
      * changes count as one write, because one may add an object that another has removed.
      */
     byte[] keepUnknownFields(byte @Nullable [] origin, byte @Nullable [] current, byte[] next) {
-        return (current == null) ? next
-                : child().checkpoints()
-                    .bytes()
-                    .keepUnknownFields(key(), (origin != null) ? origin : current, next, this.type);
+        if (current == null) {
+            return next;
+        }
+        byte[] whole = child().checkpoints()
+            .bytes()
+            .keepUnknownFields(key(), (origin != null) ? origin : current, next, this.type);
+        this.verified = whole;
+        return whole;
     }
 
     boolean hasUnknownFields() {
