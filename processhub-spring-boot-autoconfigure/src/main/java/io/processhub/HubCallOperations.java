@@ -291,7 +291,8 @@ public interface HubCallOperations {
      * @param api an interface that exactly one entity type implements
      * @param id the ID of the entity
      * @return a future that completes when the deletion is confirmed, or fails with a
-     * {@link ChildCallException}
+     * {@link ChildCallException}. If the caller's message remains, it fails with a
+     * {@link ProcessHubException}.
      * @throws IllegalArgumentException for the same reasons as
      * {@link #entity(Class, String)}
      */

@@ -6,6 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
+import io.processhub.ProcessHubException;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.time.Backoff;
@@ -38,8 +39,8 @@ public final class DueMessages {
     }
 
     /**
-     * Return a future that completes when none of the messages remains. It fails with a
-     * {@link ChildCallException} after the timeout, or if the database is unavailable.
+     * Return a future that completes when none of the messages remains. It fails after
+     * the timeout, or if the database is unavailable.
      */
     public CompletableFuture<Void> handled(Duration timeout) {
         long end = Time.after(timeout);
@@ -50,9 +51,11 @@ public final class DueMessages {
         int polls = 0;
         for (String id = findAny(); id != null; id = findAny()) {
             if (Time.hasPassed(end)) {
-                throw notDeleted(ChildCallException.Reason.TIMED_OUT,
-                        "the caller's earlier message " + id + " to it has not been handled within "
-                                + timeout.toMillis()
+                // A ChildCallException would report that the caller's request can be
+                // repeated, although it has committed this message.
+                throw new ProcessHubException(
+                        "Entity '" + this.entity + "' was not deleted, because the caller's earlier message " + id
+                                + " to it has not been handled within " + timeout.toMillis()
                                 + " ms. Check whether it is paused, retry later, or cancel or discard it.");
             }
             LockSupport.parkNanos(POLLS.delay(++polls).toNanos());
@@ -64,14 +67,10 @@ public final class DueMessages {
             return this.store.findFrom(this.sender, this.entity, this.now);
         }
         catch (NotStoredException ex) {
-            throw notDeleted(ChildCallException.Reason.OVERLOADED,
-                    "its messages could not be read: " + ex.getMessage());
+            throw new ChildCallException(this.entity, ChildCallException.Reason.OVERLOADED, "child '" + this.entity
+                    + "': the entity was not deleted, because its messages could not be read: " + ex.getMessage(), null,
+                    true, false);
         }
-    }
-
-    private ChildCallException notDeleted(ChildCallException.Reason reason, String cause) {
-        return new ChildCallException(this.entity, reason,
-                "child '" + this.entity + "': the entity was not deleted, because " + cause, null, true, false);
     }
 
 }

@@ -11,6 +11,7 @@ import io.processhub.CallOptions;
 import io.processhub.ErasureSelector;
 import io.processhub.HubMessage;
 import io.processhub.MessageSelector;
+import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubOperations;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StopResult;
@@ -169,7 +170,9 @@ class RemovalClusterTest {
         try {
             String id = hub.send(messageTo("task", (a) -> a.add(1)).inGroup(PAUSED));
             request.requestCompleted();
-            assertThatThrownBy(deleteQuickly(hub, "task")::join).hasMessageContaining("earlier message " + id);
+            assertThatThrownBy(deleteQuickly(hub, "task")::join).cause()
+                .isExactlyInstanceOf(ProcessHubException.class)
+                .hasMessageContaining("earlier message " + id);
         }
         finally {
             RequestContextHolder.resetRequestAttributes();
