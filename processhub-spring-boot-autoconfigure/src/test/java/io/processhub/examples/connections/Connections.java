@@ -15,6 +15,7 @@ import java.util.stream.LongStream;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
+import io.processhub.MemberId;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 
@@ -36,11 +37,8 @@ public class Connections {
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines().forEach((line) -> {
             List<String> words = List.of(line.split(" "));
             switch (words.get(1)) {
-                case "fetch" -> words.stream()
-                    .skip(2)
-                    .map((id) -> hub.move(id, hub.localMember().id()))
-                    .toList()
-                    .forEach(CompletableFuture::join);
+                case "fetch" ->
+                    words.stream().skip(2).map((id) -> fetch(hub, id)).toList().forEach(CompletableFuture::join);
                 case "order" -> {
                     ordering = true;
                     IntStream.range(0, 4)
@@ -50,6 +48,14 @@ public class Connections {
             }
             System.out.println("Executed " + words.getFirst() + ".");
         });
+    }
+
+    /** A rebalance may already have moved the child here. */
+    private static CompletableFuture<Void> fetch(ProcessHubTemplate hub, String id) {
+        MemberId self = hub.localMember().id();
+        return hub.move(id, self)
+            .exceptionallyCompose((ex) -> (hub.find(id).orElseThrow().claimOf(self) != null) ? CompletableFuture.allOf()
+                    : CompletableFuture.failedFuture(ex));
     }
 
     private static void order(Trading trader) {
