@@ -111,7 +111,7 @@ final class CallbackTimeouts {
     }
 
     private boolean waitsForHub() {
-        return this.owner.mayBeFenced() || StoreWait.childrenWaitingFor(Duration.ZERO).contains(this.source.key());
+        return this.owner.mayBeFenced() || StoreWait.isWaitingFor(this.source.key());
     }
 
     private void report(Callback waiting) {

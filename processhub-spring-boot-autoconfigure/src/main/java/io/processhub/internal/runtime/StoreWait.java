@@ -20,6 +20,9 @@ public final class StoreWait implements AutoCloseable {
 
     private static final Map<Thread, StoreWait> WAITING = new ConcurrentHashMap<>();
 
+    /** The number of waiting threads of each child that has any. */
+    private static final Map<ChildKey, Integer> COUNTS = new ConcurrentHashMap<>();
+
     private final Thread thread = Thread.currentThread();
 
     private final long since = Time.nanos();
@@ -39,12 +42,19 @@ public final class StoreWait implements AutoCloseable {
     /** Mark a thread that waits for a child, and that the hub may not have started. */
     public static StoreWait begin(@Nullable ChildKey child) {
         StoreWait wait = new StoreWait(child);
-        WAITING.putIfAbsent(wait.thread, wait);
+        if (WAITING.putIfAbsent(wait.thread, wait) == null && child != null) {
+            COUNTS.merge(child, 1, Integer::sum);
+        }
         return wait;
     }
 
     public static boolean isWaiting(Thread thread) {
         return WAITING.containsKey(thread);
+    }
+
+    /** Return whether any thread waits for a child. Takes constant time. */
+    public static boolean isWaitingFor(ChildKey child) {
+        return COUNTS.containsKey(child);
     }
 
     /** Return the children for which a thread has waited for at least some time. */
@@ -58,7 +68,9 @@ public final class StoreWait implements AutoCloseable {
 
     @Override
     public void close() {
-        WAITING.remove(this.thread, this);
+        if (WAITING.remove(this.thread, this) && this.child != null) {
+            COUNTS.computeIfPresent(this.child, (_, count) -> (count > 1) ? count - 1 : null);
+        }
     }
 
 }
