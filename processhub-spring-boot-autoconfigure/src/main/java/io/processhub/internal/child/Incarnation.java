@@ -680,10 +680,6 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     private @Nullable ExitReason serve(ChildTypes.Instance instance, boolean resumed) throws Exception {
         ExitReason reason = resumed ? returned(instance, null) : null;
         while (reason == null) {
-            if (this.deactivated) {
-                new BeanLifecycle(this, this.host).reactivate(instance);
-                this.deactivated = false;
-            }
             if (this.executionState.phase() == ExecutionState.Phase.RUNNING) {
                 this.mailbox.open(instance.bean(), ChildMethods.of(instance.type()));
                 activate();
@@ -748,7 +744,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * Keep this method small: every stack frame between the thread's entry point and the
      * child occupies memory for as long as the child runs.
      */
-    private ExitReason run(ChildTypes.Instance instance) throws InterruptedException {
+    private ExitReason run(ChildTypes.Instance instance) throws Exception {
         while (true) {
             Throwable thrown = null;
             try {
@@ -774,8 +770,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * Handle the return of the {@code run} method.
      * @return the exit reason, or {@code null} if the child resumes
      */
-    private @Nullable ExitReason returned(ChildTypes.Instance instance, @Nullable Throwable thrown)
-            throws InterruptedException {
+    private @Nullable ExitReason returned(ChildTypes.Instance instance, @Nullable Throwable thrown) throws Exception {
         long deadline = Time.after(this.executionState.timeLeft(this.context.spec().shutdown()));
         this.executionState.returned();
         ExitReason reason = reason(thrown);
@@ -799,6 +794,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         Optional.ofNullable(this.heartbeats).ifPresent(HeartbeatTimer::restart);
         this.mailbox = newMailbox();
         resumeCallbacks();
+        if (this.deactivated) {
+            new BeanLifecycle(this, this.host).reactivate(instance);
+            this.deactivated = false;
+        }
         if (notified) {
             this.roles.resumeWork();
         }

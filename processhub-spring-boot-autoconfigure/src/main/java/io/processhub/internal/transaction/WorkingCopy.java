@@ -68,6 +68,9 @@ final class WorkingCopy {
      */
     private OpenReads.@Nullable Read superseded;
 
+    /** The {@link #source} when the superseded value was last checked. */
+    private byte @Nullable [] checkedSource;
+
     private record Dropped(Object value, byte[] snapshot, boolean holdsUndoneChanges) {
     }
 
@@ -90,6 +93,9 @@ final class WorkingCopy {
     }
 
     @Nullable Object value() {
+        if (this.stale) {
+            checkSuperseded();
+        }
         this.hasRead = true;
         this.seen = true;
         this.stale = false;
@@ -174,9 +180,27 @@ final class WorkingCopy {
             this.stale = wasStale || wasSeen && !Arrays.equals(bytes, this.source);
             if (wasSeen && !wasStale && before.value() != this.value && before.snapshot() != null) {
                 // The callback may have changed the old value before it replaced it.
-                Object old = Objects.requireNonNull(before.value());
-                this.superseded = new OpenReads.Read(this.revision, old, this.state.snapshot(old));
+                supersede(Objects.requireNonNull(before.value()));
             }
+        }
+    }
+
+    private void supersede(Object old) {
+        this.superseded = new OpenReads.Read(this.revision, old, this.state.snapshot(old));
+        this.checkedSource = this.source;
+    }
+
+    /**
+     * Reject a change to the superseded value, because it would be lost. However, the
+     * current value may share a part with it, so code that is not stale may change both.
+     */
+    private void checkSuperseded() {
+        OpenReads.Read old = this.superseded;
+        if (old != null && old.value() != this.value && this.state.reads().isModified(old)) {
+            if (this.stale || Arrays.equals(this.checkedSource, this.source) && !isModified()) {
+                throw changedByCallback();
+            }
+            supersede(Objects.requireNonNull(old.value()));
         }
     }
 
@@ -221,10 +245,7 @@ final class WorkingCopy {
 
     /** Record a change that was made in place. */
     void flush() {
-        if (this.superseded != null && this.superseded.value() != this.value
-                && this.state.reads().isModified(this.superseded)) {
-            throw changedByCallback();
-        }
+        checkSuperseded();
         if (this.dropped != null
                 && !Arrays.equals(this.dropped.snapshot(), this.state.snapshot(this.dropped.value()))) {
             throw outdated();
@@ -235,6 +256,7 @@ final class WorkingCopy {
         if (bytes != null && !Arrays.equals(bytes, this.baseline)) {
             assign(this.value, bytes);
         }
+        this.checkedSource = this.source;
     }
 
     private ChildStateException outdated() {

@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,6 +26,7 @@ import io.processhub.Handover;
 import io.processhub.HubEntity;
 import io.processhub.HubProcess;
 import io.processhub.Role;
+import io.processhub.RoleAware;
 import io.processhub.State;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.restart.ExitReason;
@@ -257,6 +259,19 @@ class CallbacksTest {
     }
 
     @Test
+    void childIsActivatedAgainBeforeItRegainsItsRole() {
+        List<String> history = new CopyOnWriteArrayList<>();
+        this.kit = ChildTestKit
+            .withoutRun(Subscriber.class, (ChildContext<Void> child) -> new Subscriber(child, history), null)
+            .start();
+        await().until(() -> history.size() == 2);
+        assertThatThrownBy(this.kit::move).isInstanceOf(AssertionError.class);
+
+        await().until(() -> history.size() == 6);
+        assertThat(history).containsExactly("open", "ACTIVE", "PASSIVE", "close", "open", "ACTIVE");
+    }
+
+    @Test
     void disconnectionThatTheCloseCausesEndsTheCallbacksButIsNoFailure() {
         this.kit = ChildTestKit.ofType(Tally.class, "d1", null);
         start();
@@ -357,18 +372,32 @@ class CallbacksTest {
         assertThat(this.kit.savedState()).contains(numbers(3));
     }
 
-    @Test
-    void valueThatAnInlineCallbackHasReplacedCannotBeChangedInPlace() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = { "never", "before", "after" })
+    void valueThatAnInlineCallbackHasReplacedCannotBeChangedInPlace(String readsAgain) throws Exception {
         Listener listener = start();
         listener.on(0, () -> null);
         this.client.onCall = () -> {
             List<Integer> read = this.client.events.get();
             assertThatNoException()
                 .isThrownBy(() -> listener.on(1, () -> this.client.events.update(List.of(), ArrayList::new)));
+            if (readsAgain.equals("before")) {
+                this.client.events.get();
+            }
             read.add(2);
+            if (readsAgain.equals("after")) {
+                this.client.events.get().add(3);
+            }
         };
         assertThatThrownBy(this.kit.client(Commands.class)::ping).hasMessageContaining("callback");
         assertFailed("rolled back");
+    }
+
+    @Test
+    void inlineCallbacksMayReplaceAValueWithOneThatSharesItsParts() {
+        this.kit = ChildTestKit.ofType(Journal.class, "d1", null).state(new Page(0, new ArrayList<>())).start();
+        this.kit.client(Pages.class).fetch();
+        assertThat(this.kit.savedState()).contains(new Page(3, List.of(0, 1, 2, -1)));
     }
 
     @Test
@@ -744,6 +773,76 @@ class CallbacksTest {
         @Override
         public void onDeactivate() throws Exception {
             this.connection.close();
+        }
+
+    }
+
+    record Page(int cursor, List<Integer> events) {
+    }
+
+    interface Pages {
+
+        void fetch();
+
+    }
+
+    /** Its synchronous client delivers several events within one call. */
+    @HubProcess("journal")
+    record Journal(ChildContext<Void> child, State<Page> page) implements Pages, IntConsumer {
+
+        @Override
+        public void fetch() {
+            int cursor = this.page.get().cursor();
+            IntStream.range(cursor, cursor + 3).forEach(this.child.self(IntConsumer.class));
+            this.page.get().events().add(-1);
+        }
+
+        @Override
+        public void accept(int event) {
+            List<Integer> events = this.page.get().events();
+            events.add(event);
+            this.page.set(new Page(event + 1, events));
+        }
+
+    }
+
+    /** Opens its connection when it is activated, and subscribes when it has the role. */
+    @HubProcess("subscriber")
+    record Subscriber(ChildContext<Void> child,
+            List<String> history) implements ChildLifecycle, RoleAware, Handover<Integer>, Runnable {
+
+        @Override
+        public void onActivate() throws InterruptedException {
+            this.child.self(Runnable.class);
+            // The handshake gives an early notification the time to overtake it.
+            Thread.sleep(50);
+            this.history.add("open");
+        }
+
+        @Override
+        public void onRole(Role role) {
+            this.history.add(role.name());
+        }
+
+        @Override
+        public void onDeactivate() {
+            this.history.add("close");
+        }
+
+        @Override
+        public void run() {
+        }
+
+        @Override
+        public Integer exportState() {
+            if (!this.child.isActive()) {
+                throw new IllegalStateException("cannot move");
+            }
+            return 1;
+        }
+
+        @Override
+        public void importState(Integer state) {
         }
 
     }
