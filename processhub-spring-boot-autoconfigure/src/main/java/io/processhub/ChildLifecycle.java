@@ -30,9 +30,9 @@ public interface ChildLifecycle {
      * crashes. The state has been written by then and can no longer be changed.
      * <p>
      * If the child has used {@link ChildContext#self}, a planned stop invokes this method
-     * before it writes the state, so that callbacks run until the client is closed. If
-     * the handover then fails and the child stays, {@link #onActivate()} is invoked
-     * again.
+     * before it writes the state, so that callbacks run until the client is closed. It
+     * must then leave intact what {@link Handover#exportState} reads. If the handover
+     * then fails and the child stays, {@link #onActivate()} is invoked again.
      * @throws Exception if the cleanup fails; the exception is logged
      */
     default void onDeactivate() throws Exception {
