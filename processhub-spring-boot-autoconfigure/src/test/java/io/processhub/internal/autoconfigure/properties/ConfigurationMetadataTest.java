@@ -27,7 +27,7 @@ class ConfigurationMetadataTest {
             "processhub.cluster.ssl.allowed-names", "processhub.partition-tolerance.static-quorum.quorum-size",
             "processhub.partition-tolerance.dynamic-quorum.quorum-size", "processhub.cluster.zone",
             "processhub.cluster.heartbeat-timeout", "processhub.cluster.silence-timeout", "processhub.save-timeout",
-            "processhub.durability.time-limit", "processhub.messages.receivers");
+            "processhub.durability.time-limit", "processhub.messages.receivers", "processhub.discard-fields");
 
     private final JsonNode metadata = JsonMapper.shared()
         .readTree(ProcessHubProperties.class.getResourceAsStream("/META-INF/spring-configuration-metadata.json"));
