@@ -12,6 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 import javax.sql.DataSource;
 
@@ -39,6 +40,7 @@ import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateRow;
 import io.processhub.internal.store.StateRows;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.TransactionalStore.SharedTransaction;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.DurableTables;
@@ -150,8 +152,8 @@ class LostLeaseTest {
     void leaseThatEndsDuringTheWriteVetoesTheApplicationsTransaction() {
         ChildKey key = start("idle");
         await().until(() -> this.types.running().containsKey(key));
-        Object slowTransaction = Proxy.newProxyInstance(SharedTransaction.class.getClassLoader(),
-                new Class<?>[] { SharedTransaction.class }, (_, _, _) -> {
+        SharedTransaction slowTransaction = (SharedTransaction) Proxy.newProxyInstance(
+                SharedTransaction.class.getClassLoader(), new Class<?>[] { SharedTransaction.class }, (_, _, _) -> {
                     loseLease();
                     return true;
                 });
@@ -160,7 +162,8 @@ class LostLeaseTest {
         try {
             call.transaction().begin();
             addMessage(call);
-            assertThatThrownBy(() -> ReflectionTestUtils.invokeMethod(call, "writeIn", slowTransaction))
+            Predicate<TransactionalStore.Commit> writer = slowTransaction::write;
+            assertThatThrownBy(() -> ReflectionTestUtils.invokeMethod(call, "writeIn", slowTransaction, writer))
                 .isInstanceOf(ChildStateException.class)
                 .hasMessageContaining("has been replaced");
         }
