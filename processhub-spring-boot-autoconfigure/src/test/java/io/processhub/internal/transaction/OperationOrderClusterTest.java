@@ -217,10 +217,19 @@ class OperationOrderClusterTest {
             .join();
     }
 
+    /**
+     * Another member can still deliver for a second, unless it reads the pauses again.
+     */
+    private static void pauseEverywhere(String group) {
+        hub.pauseMessages(MessageSelector.ofGroup(group));
+        assertThat(cluster.kit().members().getLast().hub().messagePauses())
+            .anyMatch((pause) -> group.equals(pause.messages().group()));
+    }
+
     @Test
     void deletionFollowsAMessageFromBeforeARestartOfTheHub() throws Refused {
         Handle account = accountWith(1);
-        hub.pauseMessages(MessageSelector.ofGroup("restart"));
+        pauseEverywhere("restart");
         String id = hub.send(account.message((a) -> a.add(2)).inGroup("restart"));
         hub.stopHub().join();
         hub.startHub().join();
@@ -234,7 +243,7 @@ class OperationOrderClusterTest {
     @Test
     void deletionFailsWhileItsSendersMessageWaits() throws Refused {
         Handle account = accountWith(1);
-        hub.pauseMessages(MessageSelector.ofGroup("held"));
+        pauseEverywhere("held");
         String id = hub.send(account.message((a) -> a.add(2)).inGroup("held"));
         assertThatThrownBy(() -> deleteQuickly(hub, account)).hasMessageContaining("earlier message " + id);
         assertThat(account.call().amounts()).containsExactly(1L);
