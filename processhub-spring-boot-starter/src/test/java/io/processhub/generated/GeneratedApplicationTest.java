@@ -20,10 +20,13 @@ import io.processhub.test.ClusterTestKit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -45,6 +48,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 @Tag("state")
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GeneratedApplicationTest {
 
     private static final String REPLAY = "./mvnw test -pl processhub-spring-boot-starter -am"
@@ -90,6 +94,11 @@ class GeneratedApplicationTest {
         assertThat(plans).filteredOn((plan) -> plan.has(Sizes.SMALL_SIZES)).hasSizeBetween(450, 550);
     }
 
+    /**
+     * These runs fail on a pause of the JVM, so they precede the styles and their
+     * garbage.
+     */
+    @Order(1)
     @TestFactory
     Stream<DynamicTest> fixedSeeds() {
         Long seed = Long.getLong("processhub.seed");
