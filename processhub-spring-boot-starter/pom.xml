@@ -188,6 +188,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- The generated test fails on a pause of the JVM. On a virtual machine, a collection that is the first to touch its memory can cause one. -->
+          <argLine>${processhub.tests.jvm-flags} -Xms640m -XX:+AlwaysPreTouch</argLine>
           <runOrder>reversealphabetical</runOrder>
           <properties>
             <configurationParameters>junit.jupiter.testmethod.order.default=</configurationParameters>
