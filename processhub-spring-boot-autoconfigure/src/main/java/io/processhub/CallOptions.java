@@ -69,41 +69,12 @@ public final class CallOptions {
     /**
      * Set the key that identifies one logical request. The hub retries such a call
      * through crashes and moves until it times out. If the same method of the same child
-     * is called again with this key, the caller receives the first reply and the method
-     * is not executed again. The child needs a {@link State}.
+     * is called again with this key, the caller receives the first reply or business
+     * exception, and the method is not executed again. Other arguments cause an
+     * {@link IdempotencyConflictException}.
      * <p>
-     * Other arguments cause an {@link IdempotencyConflictException}. So does a repeat
-     * under another Spring Security name, including the anonymous one. The names are
-     * compared only if both calling threads have an authentication.
-     * <p>
-     * The reply is stored together with the state. Durable children retain a key for
-     * {@code processhub.durability.key-retention}. Any other child retains its 1,000 most
-     * recent keys for up to 24 hours, and fewer if their replies exceed 256 KB in total.
-     * <p>
-     * The longer retention needs the {@code jdbc} store and its table
-     * {@code PROCESSHUB_KEY}, which has one row per key. Otherwise, all keys and their
-     * replies are rewritten with every state.
-     * <p>
-     * Renaming or moving the interface does not affect stored keys. Renaming the method,
-     * or adding its first overload, can.
-     * <p>
-     * The comparison of arguments ignores the order of a set or map, the scale of numbers
-     * and null properties. The order of a list counts. However, the hub may not recognize
-     * a list that is declared as {@code Collection} or {@code Object}, or is inside a
-     * value with custom deserialization. A call that only reorders such a list then gets
-     * the first reply.
-     * <p>
-     * A repeated key gets the same business exception again. After any other exception,
-     * the method is executed again if nothing was stored. With
-     * {@code processhub.calls.propagate-authentication}, another user's call with the
-     * same key is authorized and executed separately, provided that the authentication is
-     * on the calling thread. A reactive or {@code suspend} method also finds it in
-     * Reactor's context.
-     * <p>
-     * The state can be stored before the reply if the method returns a future or commits
-     * a transaction of its own. If the member crashes between the two writes, the retry
-     * finds the key without a reply. It then fails with {@code TIMED_OUT} instead of
-     * running the method twice.
+     * The child needs a {@link State}, with which the reply is stored. See
+     * {@code docs/reference/calls.md} for how keys are compared and retained.
      * @param key the key, at most {@value #MAX_KEY_LENGTH} characters
      * @return the modified copy
      * @throws IllegalArgumentException if the key is blank or too long

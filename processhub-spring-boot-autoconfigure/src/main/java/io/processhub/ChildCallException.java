@@ -2,7 +2,10 @@ package io.processhub;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when a call to a child fails. The {@link #reason()} identifies the cause. */
+/**
+ * Thrown when a call to a child fails. The {@link #reason()} identifies the cause. See
+ * {@code docs/reference/calls.md} for the cases that each reason covers.
+ */
 public class ChildCallException extends ProcessHubException {
 
     private static final long serialVersionUID = 1L;
@@ -21,15 +24,13 @@ public class ChildCallException extends ProcessHubException {
     public enum Reason {
 
         /**
-         * The child does not exist or has ended, or the member that was called no longer
-         * has a replica of it.
+         * The child does not exist or has ended.
          */
         UNKNOWN_CHILD,
 
         /**
-         * The child is parked: it failed too often and stays down until it is restarted
-         * manually or moves to another member. A quarantined child also has this reason,
-         * and so does a paused one; see {@link ChildPausedException}.
+         * The child stays down until an operator acts: it has failed too often, is
+         * quarantined, or is {@linkplain ChildPausedException paused}.
          */
         PARKED,
 
@@ -40,9 +41,7 @@ public class ChildCallException extends ProcessHubException {
         NOT_SUPPORTED,
 
         /**
-         * An argument or the reply cannot be converted to or from JSON, or exceeds {@code
-         * processhub.max-message-size}. This is also the reason if the database's
-         * encoding cannot represent an entity's ID or a message.
+         * An argument or the reply cannot be serialized, or is too large.
          */
         NOT_SERIALIZABLE,
 
@@ -59,8 +58,7 @@ public class ChildCallException extends ProcessHubException {
         CHILD_STOPPED,
 
         /**
-         * The member that the call was sent to has left the cluster, or the caller's hub
-         * stopped after sending it. The outcome is unknown: the call may or may not have
+         * The child's member has left, or the caller's hub has stopped. The call may have
          * been executed.
          */
         MEMBER_GONE,
@@ -72,15 +70,13 @@ public class ChildCallException extends ProcessHubException {
         NO_QUORUM,
 
         /**
-         * No response arrived within the timeout, so the call may have been executed. The
-         * exception message states how far the call progressed.
+         * No response arrived within the timeout. The call may have been executed.
          */
         TIMED_OUT,
 
         /**
-         * The child cannot accept the call, which was not executed: a queue or the memory
-         * budget is full, no database connection is available, or the child is itself
-         * waiting for the caller (a deadlock).
+         * The call was not executed, because a resource is exhausted or the call would
+         * cause a deadlock.
          */
         OVERLOADED
 

@@ -36,11 +36,8 @@ public record ChildProgress<P>(String workId, Status status, @Nullable P value) 
         CANCELED,
 
         /**
-         * The outcome is unknown, because the work's member is no longer reachable, the
-         * child was aborted (as after an eviction or an unconfirmed commit), or it was
-         * stopped or moved before its {@code run} method or a future had finished. Work
-         * that outlasts a network partition is reported as running again, unless another
-         * execution of its method has replaced it.
+         * The outcome is unknown, for example because the work's member is no longer
+         * reachable. See {@code docs/reference/template.md}.
          */
         LOST
 

@@ -7,12 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Allows calls to a {@link HubProcess} child to run concurrently, each on its own thread.
- * Without this annotation, calls run one at a time, in the order in which each caller
- * made them.
- * <p>
- * The child's event listeners and scheduled methods then run concurrently too, and
- * {@code processhub.calls.max-queued-size-per-child} limits the running calls.
+ * Allows calls to a {@link HubProcess} child to run concurrently, each on its own thread,
+ * as do its event listeners and scheduled methods. Without this annotation, they run one
+ * at a time.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -9,49 +9,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Operations that call children and entities, send them messages and access their stored
- * state. See {@link ProcessHubOperations} for the rules that apply to all operations.
+ * state. A call runs at most once and returns a reply. A {@linkplain #send(HubMessage)
+ * stored message} runs later and takes effect exactly once.
  *
- * <h2>Validation of arguments</h2>
+ * <pre>
+ * long balance = hub.entity(WalletApi.class, "ada").balance();
+ * hub.send(WalletApi.class, "ada", (wallet) -&gt; wallet.deposit(70));
+ * </pre>
  * <p>
- * If the child's class is {@code @Validated} and an argument violates a constraint, the
- * method does not run. The caller receives a {@code ConstraintViolationException}, even
- * if Spring is configured to throw {@code MethodValidationException}. Other violations,
- * such as those of a return value, a JPA entity or a nested call, are ordinary failures
- * unless the method declares the exception.
- * <ul>
- * <li>A stored message is not retried. It becomes a dead letter, or its compensation is
- * sent. Avoid constraints such as {@code @PastOrPresent} on its arguments, because their
- * result depends on the receiver's clock and on how long the message has waited.</li>
- * <li>Under an idempotency key, the violations are stored as the call's result. A
- * corrected request needs a new key.</li>
- * </ul>
- * <p>
- * Each violation has its message, message template, property path and root bean class.
- * The message is in the default locale of the child's member. The invalid value, the
- * beans and the constraint descriptor are {@code null}, because a failure can be stored
- * and values can be confidential.
- *
- * <h2>Blocked calls</h2>
- * <p>
- * A call counts as blocked after {@code processhub.calls.blocked-after}. If a message's
- * receiver has a {@code timeout}, that time begins when the timeout expires. Otherwise,
- * it begins again whenever the method publishes progress.
- * <p>
- * If {@code processhub.calls.on-blocked} interrupts the call, the caller's exception or
- * the message's last error names that property. An entity's last error on the dashboard
- * shows only the method's exception, so check the log for the interrupt.
- * <p>
- * The hub's own reads and writes before and after the method are timed separately, and
- * are not interrupted. A slow one is logged with {@code has been waiting}, and also
- * appears in health and meters.
- * <p>
- * The hub also reads and writes within a method's transaction. An interrupt during SQL
- * closes the connection, which a slow database takes long to replace. If {@code
- * on-blocked} is {@code interrupt} or {@code restart}, the hub's statements and the wait
- * for their connection therefore do not count, up to three times {@code blocked-after} in
- * total. That time delays the report, and is not included in the reported duration. The
- * application's statements and the commit do count, as does the wait for a connection if
- * the child has no state.
+ * {@link ProcessHubOperations} says which methods block. The exact rules are in
+ * {@code docs/reference/calls.md} and {@code docs/reference/messages.md}.
  */
 public interface HubCallOperations {
 
@@ -59,15 +26,12 @@ public interface HubCallOperations {
     Duration DEFAULT_CALL_TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * Send a message to a child without expecting a reply. The guarantees of
-     * {@link #ask(String, Object, Class, Duration)} apply, with a timeout of 10 seconds.
-     * The caller does not have to wait for the future.
+     * Send a message to a child and discard the reply, with a timeout of 10 seconds. The
+     * message is not stored.
      * @param id the child ID
      * @param message the message
-     * @return a future that completes when the child has handled the message, or fails
-     * with a {@link ChildCallException}
-     * @throws HubNotRunningException if the hub is not running on this member
-     * @throws NoQuorumException if this member has no quorum
+     * @return a future that completes when the child has handled the message
+     * @see #ask(String, Object, Class, Duration)
      */
     default CompletableFuture<Void> tell(String id, Object message) {
         return ask(id, message, Void.class, DEFAULT_CALL_TIMEOUT);
@@ -79,10 +43,7 @@ public interface HubCallOperations {
      * @param id the child ID
      * @param message the message
      * @param reply the reply type
-     * @return a future that completes with the reply, or fails with a
-     * {@link ChildCallException}
-     * @throws HubNotRunningException if the hub is not running on this member
-     * @throws NoQuorumException if this member has no quorum
+     * @return a future for the reply
      * @see #ask(String, Object, Class, Duration)
      */
     default <R> CompletableFuture<R> ask(String id, Object message, Class<R> reply) {
@@ -91,40 +52,10 @@ public interface HubCallOperations {
 
     /**
      * Send a message to a child that implements {@link MessageReceiver}, on whichever
-     * member it runs, and return its reply.
+     * member it runs, and return its reply. Both are transferred as JSON.
      * <p>
-     * Calls from this member to one child are executed in the order in which they were
-     * made, and each at most once. They wait while the child moves, restarts or is taken
-     * over. The message and the reply are transferred as JSON. Within one JVM, they are
-     * copied in the same way unless they are immutable (strings, numbers, time values,
-     * enums, and records of these).
-     * <p>
-     * {@code processhub.max-message-size} does not apply to values that are passed
-     * without being copied.
-     * <p>
-     * For the limits under {@code processhub.calls}, the size of a call is about that of
-     * its arguments as JSON, plus 256 bytes. Queued and outgoing calls are counted
-     * separately, the latter until their response arrives. Expired calls are dropped from
-     * the queue. A child with no waiting calls always accepts one, so that hanging
-     * children cannot make it unreachable.
-     * <p>
-     * The calling member sheds load if calls of one method keep arriving faster than they
-     * complete, nearly all replies take over a quarter of their timeout, and a new call
-     * would time out. It then admits about one second's worth of them and fails the
-     * others with {@code OVERLOADED}, until a second has passed without a rejection. One
-     * busy child does not displace the calls to others.
-     * <p>
-     * The hub detects a deadlock if the children wait in a synchronous client method, or
-     * in {@code join} or {@code get} on the call's future or one derived from it. This
-     * includes a child that waits for a call to itself during a call, in its constructor
-     * or while it stops. A child can safely call itself if it does not wait, or waits in
-     * {@code run} while it is active.
-     * <p>
-     * With {@code processhub.calls.propagate-authentication}, the child sees the caller's
-     * name as the principal, the authorities as strings, and whether the caller is
-     * anonymous or remembered. Credentials, details and the principal object are never
-     * copied. A denied call fails with {@code CHILD_THREW}, which
-     * {@code processhub.calls.problem-details} converts to HTTP 403.
+     * Calls from this member to one child are executed in order, and each at most once.
+     * They wait while the child moves, restarts or is taken over.
      * @param <R> the reply type
      * @param id the child ID
      * @param message the message
@@ -139,15 +70,12 @@ public interface HubCallOperations {
     <R extends @Nullable Object> CompletableFuture<R> ask(String id, Object message, Class<R> reply, Duration timeout);
 
     /**
-     * Send a message to every replica of a child, with a timeout of 10 seconds for each
-     * reply.
+     * Send a message to every replica of a child, with a timeout of 10 seconds.
      * @param <R> the reply type
      * @param id the child ID
      * @param message the message
      * @param reply the reply type
      * @return a future for each replica's reply, by member
-     * @throws HubNotRunningException if the hub is not running on this member
-     * @throws NoQuorumException if this member has no quorum
      * @see #askAll(String, Object, Class, Duration)
      */
     default <R> Map<MemberId, CompletableFuture<R>> askAll(String id, Object message, Class<R> reply) {
@@ -156,9 +84,8 @@ public interface HubCallOperations {
 
     /**
      * Send a message to every replica of a child that implements {@link MessageReceiver},
-     * including standbys. Unlike {@link #ask}, this method sends the message once to each
-     * replica that this member currently knows of. It does not wait for a replica that is
-     * moving or restarting, and it is not ordered with other calls.
+     * including standbys. Unlike {@link #ask}, this method does not wait for a replica
+     * that is moving or restarting.
      * @param <R> the reply type
      * @param id the child ID
      * @param message the message
@@ -174,28 +101,16 @@ public interface HubCallOperations {
             Duration timeout);
 
     /**
-     * Create a proxy that calls a child through an interface that the child's class
-     * implements. Each invocation has the guarantees of
-     * {@link #ask(String, Object, Class, Duration)}, and a timeout of 10 seconds unless
-     * {@link CallTimeout} specifies another.
+     * Create a thread-safe, reusable proxy that calls a child through an interface. Each
+     * invocation has the guarantees of {@link #ask(String, Object, Class, Duration)}, and
+     * a timeout of 10 seconds unless {@link CallTimeout} specifies another.
      * <p>
-     * Methods that return a {@link CompletableFuture} return immediately, and methods
-     * that return a Reactor type call the child on subscription. All other methods,
-     * including {@code void} methods, block until the child has responded and throw
-     * {@link ChildCallException} if the call fails.
+     * Methods that return a {@link CompletableFuture} return immediately, and those that
+     * return a Reactor type call the child on subscription. All others, including
+     * {@code void} methods, block until the child has responded.
      * <p>
-     * The proxy is cheap to create, thread-safe and reusable.
-     * <p>
-     * The interface can be generic. A default method that the child does not override
-     * runs on the caller's side. The elements of a {@code Flux} arrive together when it
-     * completes. A Kotlin {@code suspend} function suspends its caller. Methods that
-     * return a {@code Stream} are not supported. If the child throws an exception, the
-     * caller receives its type name, message and causes.
-     * <p>
-     * A {@code Flux} or Kotlin {@code Flow} must be finite. The child's member collects
-     * all elements in memory, up to {@code processhub.max-message-size}, and the caller
-     * receives them together. If the stream has not completed within the call's timeout,
-     * the call fails with {@code TIMED_OUT}, and the hub cancels the stream.
+     * The proxy throws the exceptions in a method's {@code throws} clause as their own
+     * type, and a {@link ChildCallException} if the call fails otherwise.
      * @param <T> the interface type
      * @param api an interface that the child implements
      * @param id the child ID
@@ -206,37 +121,29 @@ public interface HubCallOperations {
     <T> T client(Class<T> api, String id);
 
     /**
-     * Create a proxy that calls a child through an interface, with the given timeout.
+     * Create a {@linkplain #client(Class, String) client} with the given timeout.
      * @param <T> the interface type
      * @param api an interface that the child implements
      * @param id the child ID
-     * @param timeout the timeout of each call
+     * @param timeout the timeout of each call; positive and at most 365 days
      * @return the proxy
-     * @throws IllegalArgumentException if {@code api} is not an interface or has no
-     * method that a child can serve, or if the timeout is not positive or exceeds 365
-     * days
-     * @see #client(Class, String)
      */
     <T> T client(Class<T> api, String id, Duration timeout);
 
     /**
-     * Create a proxy that calls a child through an interface, with the given options.
+     * Create a {@linkplain #client(Class, String) client} with the given options.
      * @param <T> the interface type
      * @param api an interface that the child implements
      * @param id the child ID
-     * @param options the timeout, idempotency key and exception handling of the calls
+     * @param options the timeout and idempotency key of the calls
      * @return the proxy
-     * @throws IllegalArgumentException if {@code api} is not an interface, or has no
-     * method that a child can serve
-     * @see #client(Class, String)
      */
     <T> T client(Class<T> api, String id, CallOptions options);
 
     /**
-     * Create a proxy that calls an entity. The first call activates the entity on one
-     * member, with the state that it last had. The proxy behaves like a
-     * {@linkplain #client(Class, String) client}, except that it throws the exceptions in
-     * a method's {@code throws} clause as their own type.
+     * Create a proxy that calls an entity, and behaves like a
+     * {@linkplain #client(Class, String) client}. The first call activates the entity on
+     * one member, with the state that it last had.
      * @param <T> the interface type
      * @param api an interface that exactly one {@linkplain HubProcess#idleTimeout()
      * entity type} implements
@@ -263,31 +170,13 @@ public interface HubCallOperations {
     <T> T entity(Class<T> api, String id, CallOptions options);
 
     /**
-     * Delete the state, alarm and idempotency keys of an entity, in order with its calls.
-     * A later call finds a new entity. The deletion succeeds even if the entity does not
-     * exist or cannot be activated. Its pending and failed messages to itself are deleted
-     * too. The deletion waits for the caller's due messages, and fails if one remains
-     * after the timeout. The caller is the current child, servlet request or thread. All
-     * other messages remain, and activate the entity again. To remove them as well, use
-     * {@link #erase}. Like any call, the deletion first activates an inactive entity.
+     * Delete the state, alarm and idempotency keys of an entity, and its messages to
+     * itself, in order with its calls. The deletion succeeds even if the entity does not
+     * exist. In a writing Spring transaction, it takes effect only if that commits.
      * <p>
-     * If an entity deletes itself in a call, message, alarm or listener, the future
-     * completes at once. The deletion is then the last change that this work commits. In
-     * any case, the future can complete before the entity's last callbacks have run.
-     * <p>
-     * In a writing Spring transaction, the deletion of another entity begins after the
-     * commit, as a {@linkplain HubChildOperations#stopAll stop} does.
-     * <p>
-     * Under {@code divergence}, an entity that works without being called can run on both
-     * sides of a network partition. If it has a state, a deletion on one side also ends
-     * the instance on the other, at its next write to the database or at the merge. The
-     * entity can still start again, without a state, in two cases: the other side has no
-     * copy of the state, or the entity is durable and moves before it has noticed the
-     * deletion. Use a quorum strategy if that matters.
-     * <p>
-     * While the cluster changes from {@code consistent-hashing} to another distribution
-     * strategy, an activation in flight can also start a deleted entity again without a
-     * state. Repeat the deletion after the change.
+     * The deletion first waits for the caller's due messages to the entity. Other
+     * messages remain, and activate a new entity, as does a later call. To remove them as
+     * well, use {@link #erase}. See {@code docs/reference/deletion.md}.
      * @param api an interface that exactly one entity type implements
      * @param id the ID of the entity
      * @return a future that completes when the deletion is confirmed, or fails with a
@@ -313,37 +202,16 @@ public interface HubCallOperations {
     CompletableFuture<Void> deleteEntity(Class<?> api, String id, CallOptions options);
 
     /**
-     * Erase what the hub stores about some entities or about a group of messages. For an
-     * entity, that is its state, alarm, last error and idempotency keys, the messages to
-     * and from it in every status, and the pauses that it has set. For a group, it is the
-     * messages and pauses. The states of other children are not searched.
+     * Erase what the hub stores about some entities, including the messages to and from
+     * them, or about a group of messages. Stop their traffic first, because a later call
+     * or message creates a new entity. In a writing Spring transaction, the erasure
+     * begins after the commit.
      * <p>
-     * In a writing Spring transaction, the erasure begins after the commit, as a
-     * {@linkplain HubChildOperations#stopAll stop} does.
-     * <p>
-     * An erasure of entities first waits until their due messages have reached the
-     * receivers that stay. A worker (a member that can run children) then erases in
-     * batches, until it finds nothing more. Running work of a selected entity is
-     * interrupted if it does not end within about a minute. If another child is executing
-     * a selected message, the erasure cancels it and waits for it. No other selected
-     * message begins. A later call or message creates a new entity, so stop all traffic
-     * first, except for reads.
-     * <p>
-     * A pending message from a sender that stays is given up, and its
-     * {@link HubMessage#onFailure onFailure} message is sent. With a database, an erasure
-     * of entities ends with a search after the commit timeout, which is 13 seconds by
-     * default.
-     * <p>
-     * An erasure keeps trying while a member or the database does not respond, work does
-     * not end, or new traffic keeps arriving. It is not atomic. Repeat it if it fails, or
-     * if this member or that worker crashes or is evicted, because delivery of the
-     * remaining messages resumes within about ten seconds. See {@link ErasureSelector}
-     * for further rules.
+     * An erasure is not atomic, so repeat it after a failure or a crash. See
+     * {@code docs/guides/erasure.md}.
      * @param selector what to erase
-     * @return a future that completes when nothing selected remains. It fails if the
-     * store does not support the selector, if a due message to a receiver that stays
-     * cannot be delivered, if the hub stops, if a missing member could still store
-     * selected data, or after at least two minutes without progress.
+     * @return a future that completes when nothing selected remains, and fails if the hub
+     * cannot achieve that
      * @throws IllegalArgumentException if no member has the entity type, or the ID is too
      * long
      * @throws ProcessHubException if this member is not running or has no quorum, or if
@@ -380,19 +248,10 @@ public interface HubCallOperations {
     <S> StateWatch watch(String id, Class<S> stateType, StateWatch.Listener<S> listener);
 
     /**
-     * Watch the progress that the work of a child {@linkplain ChildWork#publishProgress
-     * publishes}, on whichever member it runs. The child need not exist yet. It is not
-     * called, so its method security does not apply.
-     * <p>
-     * The listener first receives the latest value of each running work, or an empty
-     * optional if no member reports any within a second. It then receives later values,
-     * including those of later work. A slow listener skips values, and may skip short
-     * work entirely, but always receives the end of work that it has seen running. Work
-     * that publishes nothing, or that ended before the watch began, is not reported.
-     * <p>
-     * This method waits for up to a second until all members know of the watch. On one of
-     * Reactor's non-blocking threads it returns at once, so the watch can miss short work
-     * that another member starts at that moment.
+     * Watch the progress that a child {@linkplain ChildWork#publishProgress publishes},
+     * on whichever member it runs. The child need not exist yet, and its method security
+     * does not apply. This method blocks for up to a second. See
+     * {@code docs/reference/template.md} for what the listener receives.
      * @param <P> the type of the values
      * @param id the ID of the child
      * @param valueType the class of the published values
@@ -429,8 +288,9 @@ public interface HubCallOperations {
 
     /**
      * Store a call that takes effect exactly once. Within a call to a child, the message
-     * is committed with that call. Elsewhere it joins the current Spring transaction, or
-     * is committed at once if there is none. A rollback sends nothing.
+     * is committed with that call. Elsewhere, it joins the current Spring transaction, or
+     * is committed at once if there is none. This method blocks, but does not wait for
+     * the receiver.
      * @param message the message
      * @return the ID of the message
      * @throws IllegalArgumentException if the receiver's type is unknown or cannot
@@ -462,24 +322,8 @@ public interface HubCallOperations {
 
     /**
      * {@linkplain #cancelMessage(Class, String, String) Cancel} an entity's named
-     * message, and optionally interrupt its method if that is running. The method can
-     * also {@linkplain ChildWork#isCanceled() check for the cancellation} without an
-     * interrupt.
-     * <p>
-     * The interrupt follows the commit of the cancellation. Like that of a timeout, it
-     * never disturbs the method's commit, and a method that returns nevertheless takes
-     * effect. The request is stored with the cancellation, so it survives a crash of this
-     * member.
-     * <p>
-     * The hub interrupts the method once. If the method outlasts the interrupt, as in
-     * {@code join()}, and then begins SQL, the hub withdraws the interrupt so that the
-     * method can store its result. It interrupts again after
-     * {@code processhub.calls.blocked-after} (10 s), or after the timeout if that is
-     * shorter.
-     * <p>
-     * To interrupt a message that you replace, cancel it first. An operator passes
-     * {@code interrupt=true} to {@code discard-message} or {@code discard-messages}, or
-     * chooses the interrupt when discarding a running message in the dashboard.
+     * message, and optionally interrupt its running method once the cancellation has
+     * committed. A method that returns despite the interrupt takes effect.
      * @param api an interface that the entity implements
      * @param id the ID of the entity
      * @param name the name of the message
@@ -497,16 +341,11 @@ public interface HubCallOperations {
     void cancelMessage(String id, String name, boolean interrupt);
 
     /**
-     * Pause some messages until they are {@linkplain #resumeMessages resumed}. The pause
-     * takes effect on all members within one second plus the database's response time.
-     * Running messages complete, including one that is waiting for its database
-     * connection. Sending still succeeds, and calls and alarms continue. A paused message
-     * also holds back its sender's later messages to the same receiver.
-     * {@link #messagePauses()} shows who has set each pause.
+     * Pause some messages on all members until they are {@linkplain #resumeMessages
+     * resumed}. The pause takes effect within about a second. Running messages complete,
+     * and sending still succeeds.
      * <p>
-     * The pause is stored at once, outside the current transaction, and replaces the
-     * application's earlier pause with an equal selector, but not an operator's. This
-     * method blocks.
+     * This method blocks while it stores the pause, outside the current transaction.
      * @param messages the messages to pause
      * @return the pause
      * @throws IllegalArgumentException if no member has the type or the limit

@@ -3,14 +3,8 @@ package io.processhub;
 /**
  * A Spring application event that reports an unusual ending of a stored message, or of an
  * attempt to deliver it. It is published asynchronously on the member where that
- * happened. It is not a {@link ProcessHubEvent}, so hooks do not receive it.
- * <p>
- * The event is not stored, and a crash can lose it. Use {@link HubMessage#onFailure} for
- * a reaction that must take place.
- * <p>
- * A message whose method has committed a transaction of its own is listed as pending
- * while it runs. After a crash, it is reported as a dead letter about ten seconds after
- * the takeover.
+ * happened, and a crash can lose it. Use {@link HubMessage#onFailure} for a reaction that
+ * must take place. It is not a {@link ProcessHubEvent}, so hooks do not receive it.
  * <p>
  * In a test, {@code ClusterTestKit}'s members publish the same events, and
  * {@code ChildTestKit.messageIncidents()} returns them.

@@ -5,22 +5,12 @@ import java.util.Objects;
 
 /**
  * Thrown by the receiver of a {@link HubMessage} to receive that message again later, for
- * example because a partner has responded with {@code Retry-After}. The method's changes
- * are rolled back as for any exception, but no attempt is counted and no failure is
- * logged. The exception may also be the cause of another one. Transactions that the
- * method has already committed remain, and the next delivery runs the whole method again.
+ * example because a partner has responded with {@code Retry-After}. The method's
+ * uncommitted changes are rolled back, no attempt is counted, and the next delivery runs
+ * the whole method again.
  * <p>
- * In a direct call, this is an ordinary exception.
- * <p>
- * The message is delivered up to a second late. A postponement does not lengthen the
- * backoff, and can be repeated any number of times.
- * <p>
- * The extents {@code GROUP} and {@code LIMIT} are stored as a pause, which an operator
- * can see and end. The postponed message itself still waits for its time.
- * <p>
- * If the method has committed a transaction, and the member or the database fails before
- * the postponement is stored, the message becomes a dead letter. The hub cannot know that
- * the method would have postponed it.
+ * In a direct call, this is an ordinary exception. See
+ * {@code docs/reference/messages.md}.
  */
 public class MessagePostponedException extends RuntimeException {
 
@@ -31,8 +21,8 @@ public class MessagePostponedException extends RuntimeException {
     private final Extent extent;
 
     /**
-     * The messages that wait. If the receiver's type has no limit, that type stands for
-     * it.
+     * The messages that wait. If the receiver's type has no limit, {@link #GROUP} and
+     * {@link #LIMIT} apply to the messages to that type.
      */
     public enum Extent {
 

@@ -14,12 +14,9 @@ public interface MessageReceiver<M> {
 
     /**
      * Handle a message. Messages are delivered one at a time unless the class is
-     * annotated with {@link Concurrent}.
-     * <p>
-     * This method runs on its own thread, concurrently with
-     * {@link ChildProcess#run(ChildContext)}, so any state that both use must be
-     * thread-safe. It must not wait for another call to the same child, because that call
-     * would in turn wait for this one.
+     * {@link Concurrent}, so this method must not wait for a call to the same child. It
+     * runs concurrently with {@link ChildProcess#run(ChildContext)}, so data that both
+     * use must be thread-safe.
      * @param message the message
      * @return the reply, which must be serializable as JSON, or a
      * {@link java.util.concurrent.CompletionStage} for it; the next message may be
