@@ -171,12 +171,12 @@ public interface HubCallOperations {
 
     /**
      * Delete the state, alarm and idempotency keys of an entity, and its messages to
-     * itself, in order with its calls. The deletion succeeds even if the entity does not
-     * exist. In a writing Spring transaction, it takes effect only if that commits.
+     * itself, in order with its calls. In a writing Spring transaction, the deletion
+     * takes effect only if that commits.
      * <p>
      * The deletion first waits for the caller's due messages to the entity. Other
-     * messages remain, and activate a new entity, as does a later call. To remove them as
-     * well, use {@link #erase}. See {@code docs/reference/deletion.md}.
+     * messages remain, and activate a new entity; {@link #erase} removes them too. See
+     * {@code docs/reference/template.md}.
      * @param api an interface that exactly one entity type implements
      * @param id the ID of the entity
      * @return a future that completes when the deletion is confirmed, or fails with a
@@ -203,12 +203,9 @@ public interface HubCallOperations {
 
     /**
      * Erase what the hub stores about some entities, including the messages to and from
-     * them, or about a group of messages. Stop their traffic first, because a later call
-     * or message creates a new entity. In a writing Spring transaction, the erasure
-     * begins after the commit.
-     * <p>
-     * An erasure is not atomic, so repeat it after a failure or a crash. See
-     * {@code docs/guides/erasure.md}.
+     * them, or about a group of messages. Stop their traffic first, and repeat the
+     * erasure after a failure or a crash. In a writing Spring transaction, it begins
+     * after the commit. See {@code docs/guides/erasure.md}.
      * @param selector what to erase
      * @return a future that completes when nothing selected remains, and fails if the hub
      * cannot achieve that
