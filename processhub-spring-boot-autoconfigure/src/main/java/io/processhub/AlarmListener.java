@@ -1,29 +1,19 @@
 package io.processhub;
 
 /**
- * Implemented by a child that uses {@link ChildContext#setAlarm an alarm}.
+ * Implemented by a child that uses {@link ChildContext#setAlarm an alarm}. The alarm is
+ * stored with the child's state, and the hub invokes {@link #onAlarm} at least once and
+ * never early. It activates a passivated entity to do so.
  * <p>
- * A change to the alarm is a confirmed write. A failing alarm does not keep its entity
- * active. An entity that was activated only for the alarm is passivated until the retry.
- * The retry delays of {@link #onAlarm} also apply if the entity cannot be activated.
- * Failures are logged at most every 10 s for each type and exception class.
+ * A recurring timer sets its next alarm when it handles the current one:
+ *
+ * <pre>
+ * public void onAlarm() {
+ *     child.setAlarm(clock.instant().plus(Duration.ofHours(1)));
+ * }
+ * </pre>
  * <p>
- * A member runs {@code processhub.max-concurrent-alarms} (8) alarms at once, plus one for
- * children that are busy with calls. Calls overtake the alarms that wait. An alarm that
- * has run for 10 s no longer counts, so that hanging alarms do not stop all others.
- * <p>
- * Passivated entities are activated oldest alarm first, and only as fast as their alarms
- * complete. The limit per second, member and type is half of {@code max-active-entities},
- * but at least 100 and at most 1,000. Retries have a separate limit, a quarter of that
- * while they keep failing, so they can be more than a minute apart.
- * <p>
- * The hub polls for the alarms of passivated entities. The cost of a poll depends on the
- * number of due alarms. For entities that are not durable, the hub also scans all states
- * after a membership change, and every 10 s to 5 min depending on how long a scan takes.
- * <p>
- * An alarm is usually up to 0.1 s late for an active child, and up to a second for a
- * passivated entity. A durable alarm that falls due while all members are down fires
- * after they restart.
+ * See {@code docs/reference/alarms.md} for lateness, limits and retries.
  */
 @FunctionalInterface
 public interface AlarmListener {

@@ -3,9 +3,7 @@ package io.processhub;
 /**
  * What one {@linkplain ProcessHubOperations#erase erasure} has removed. The counts can be
  * inexact if the application has used the entities meanwhile, or the database has failed.
- * <p>
- * The counts cover only this attempt, and also appear in the log and, with Actuator, in
- * the audit event {@code PROCESSHUB_ERASE}. A failed attempt is logged as a warning.
+ * They do not include what an earlier, failed attempt has removed.
  *
  * @param entities the number of entities that were stored or active
  * @param messages the number of messages in any status, including the

@@ -11,55 +11,13 @@ import org.jspecify.annotations.Nullable;
  * case-sensitive. Pass IDs and prefixes without {@code @entity/<type>/}. A prefix without
  * a type also selects removed types that are still in the database.
  *
- * <h2>Entities and running work</h2>
- * <ul>
- * <li>An entity that is passivated in the database is deleted without being activated,
- * even if its state is unreadable.</li>
- * <li>An entity that is active, in memory or in a custom store is deleted as by
- * {@code deleteEntity}. Its running message is canceled. Work that delays the deletion
- * for a minute is interrupted.</li>
- * <li>If another child is then still executing a selected message, the message is
- * canceled, but its work can commit. The erasure waits for it, and erases the selected
- * messages that it sends.</li>
- * <li>A running message is not canceled if it is an {@code onFailure} message that stays,
- * or has one attached. The erasure waits for its outcome.</li>
- * </ul>
+ * <pre>
+ * hub.erase(ErasureSelector.ofGroup("acme")).join();
+ * hub.erase(ErasureSelector.ofPrefix("acme/")).join();
+ * </pre>
  * <p>
- * A later call or message creates a new entity, even if it comes from a thread or child
- * that has only been passed the ID. A call that only reads does not make the erasure
- * fail, but leaves an empty row with the ID until its entity is passivated. After a long
- * JVM pause, a member can briefly insert an empty row for a call that it had already
- * received.
- *
- * <h2>Messages to receivers that stay</h2>
- * <p>
- * An erasure of entities changes nothing until the messages that were due at its start
- * have reached the receivers that are not selected. It fails if one of them is paused,
- * fails permanently or makes no progress for two minutes. It deletes the entities' other
- * messages and their dead letters without notice. An erasure of a group does not wait.
- *
- * <h2>Messages from senders that stay</h2>
- * <p>
- * If a pending message is selected but its sender is not, the hub sends its
- * {@code onFailure} message, and publishes the {@link MessageIncidentEvent}
- * {@code COMPENSATED}. If there is none to send, it publishes {@code DISCARDED}. It keeps
- * no dead letter. This includes senders outside a child, and all senders of an erased
- * group. An {@code onFailure} method that sends to the erased receiver or group again is
- * new traffic, which can make the erasure fail.
- * <p>
- * An {@code onFailure} message is erased with the entity that wrote it, and with the
- * entity to which it is addressed, even while it is still attached to another message.
- * Erasing a group removes it only if it is a dead letter. Otherwise it is delivered with
- * its original arguments, even if it was sent before the erasure. It then has the sender
- * {@code @erased} and a neutral cause, and is no longer in the erased group.
- *
- * <h2>Erasing from within a child</h2>
- * <p>
- * An erasure waits for the work that it selects. {@code erase} therefore throws at once,
- * and erases nothing, if it selects the current message by its sender, receiver, group or
- * {@code onFailure} message. In a call to a selected entity, the erasure starts, but
- * {@code join()} fails. The hub cannot see a wait through another thread or child, so
- * that erasure can stall until it fails.
+ * See {@code docs/reference/erasure.md} for what happens to running work, and to messages
+ * that are exchanged with children that are not selected.
  *
  * @param type the entity type; {@code null} for a group, or for a prefix in all types
  * @param id the ID of one entity, or {@code null}

@@ -7,29 +7,8 @@ import org.jspecify.annotations.Nullable;
  * the member that detects the loss. It is not a {@link ProcessHubEvent}, so hooks do not
  * receive it.
  * <p>
- * If only the stored copies are lost, a child that is still running writes its last saved
- * state again. A durable child silently reloads its state from the database, and loses at
- * most its pending checkpoints.
- *
- * <h2>Which state survives a network partition</h2>
- * <p>
- * Durable entities, and a {@link State} in the {@code jdbc} store, have a single row in
- * the database. For other children, the hub keeps one state when the sides reconnect:
- * <ul>
- * <li>If one side has the earlier state, and the other has none or began empty, the
- * earlier state is kept.</li>
- * <li>If only one side changed the state, the changed state is kept.</li>
- * <li>If both changed it, which only {@code divergence} allows, the state that was saved
- * more often is kept. See also {@link Handover#merge}.</li>
- * <li>If the application or an operator stopped the child on one side, it stops on both.
- * If it was then started again, the state of the new start is kept.</li>
- * <li>If one side deleted an entity, the deletion is kept, and so is anything that this
- * side saved afterwards.</li>
- * <li>If both sides started the same ID under {@code divergence}, the state of the
- * earlier start is kept. A start that failed on one side can end the child on the other,
- * and a new child can receive the state of a stopped one. The {@code jdbc} store prevents
- * all this, because it accepts only one start.</li>
- * </ul>
+ * See {@code docs/production/lost-state.md} for the causes and their prevention, and
+ * {@code docs/reference/state.md} for the state that survives a network partition.
  *
  * @param key the child ID, or {@code null} if the loss concerns passivated entities,
  * whose IDs were lost with their states, or commits of the database

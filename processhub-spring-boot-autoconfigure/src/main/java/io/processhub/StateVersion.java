@@ -13,30 +13,16 @@ import org.jspecify.annotations.Nullable;
  * Declares the version of a state class. A class without this annotation has version 1.
  * Later versions are stored as the JSON property {@code "@version"}. A member rejects a
  * state that is newer than it can read, and leaves it intact.
+ * <p>
+ * This class reads the states of version 1 through a {@link Migration}:
  *
- * <h2>Changes to stored classes</h2>
+ * <pre>
+ * &#64;StateVersion(value = 2, migration = FromVersion1.class)
+ * record Balance(long amount) {}
+ * </pre>
  * <p>
- * Moving any class, or renaming one that is not a sealed subtype, does not affect stored
- * state. A moved subtype is found by its simple name, which must be unique within the
- * sealed type.
- * <p>
- * If a stored state cannot be read, for example after an upgrade, the child fails with an
- * error that gives the reason. The hub retains the state for an application version that
- * can read it. To discard the state, stop the child and start it again, or override
- * {@code Handover.beginsWithout} to return {@code true}. An entity can be repaired or
- * deleted.
- *
- * <h2>Stored fields that a release does not know</h2>
- * <p>
- * The manual's page on serialization says what happens to an added, removed or renamed
- * field. Several updates in one call count as one write, which is slower if thousands of
- * objects have unknown fields. An object with another class, {@code id} or map key is
- * another object. Clearing or repairing the state deletes all unknown fields.
- * <p>
- * A write that omits a known field beside an unknown one, as
- * {@code @JsonInclude(NON_NULL)} does, is rejected as a possible rename. A state is
- * unreadable if it has an unknown enum constant or sealed subtype, or if a migration
- * leaves an unknown field.
+ * Adding a field needs no new version. See {@code docs/reference/serialization.md} for
+ * added, removed and renamed fields, and for states that cannot be read.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

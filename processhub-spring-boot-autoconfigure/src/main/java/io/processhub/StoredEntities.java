@@ -10,6 +10,13 @@ import org.jspecify.annotations.Nullable;
  * of an entity is invoked, so its method security does not apply. Instances are
  * thread-safe.
  *
+ * <pre>
+ * Optional&lt;Balance&gt; balance = hub.entities(WalletApi.class, Balance.class).find("ada");
+ * </pre>
+ * <p>
+ * See {@code docs/reference/entities.md} for the cost of listing and the rules of
+ * watches.
+ *
  * @param <S> the type of the state
  * @see ProcessHubOperations#entities(Class, Class)
  */
@@ -27,10 +34,8 @@ public interface StoredEntities<S> {
     Optional<S> find(String id);
 
     /**
-     * List the entities that have a state or an alarm, in the order of their IDs.
-     * <p>
-     * In a database, every page costs the same. For entities that are not durable, each
-     * page scans all states. A custom {@code EntityStore} cannot be listed.
+     * List the entities that have a state or an alarm, in the order of their IDs. A
+     * custom {@code EntityStore} cannot be listed.
      * @param prefix the beginning of the IDs, or an empty string for all
      * @param after the {@link Page#next()} of the previous page, or {@code null} for the
      * first page
@@ -41,17 +46,8 @@ public interface StoredEntities<S> {
     Page<S> list(String prefix, @Nullable String after, int limit);
 
     /**
-     * Watch the state of an entity, which need not exist yet.
-     * <p>
-     * A busy state is read at most 50 times a second. The watchers of one state on one
-     * member share a subscription. Each member also reads its watched states every five
-     * seconds, which covers lost notifications, stopped children and database outages. An
-     * unreadable state is skipped with a warning.
-     * <p>
-     * For a {@link Handover}, the listener gets its checkpoints and saved states. A state
-     * that is only in memory can still be lost. If the database loses commits, the
-     * listener gets the earlier state again. The same rules apply to watches of other
-     * children.
+     * Watch the state of an entity, which need not exist yet. The listener receives the
+     * current state and then later ones. An unreadable state is skipped with a warning.
      * @param id the ID of the entity
      * @param listener receives the states
      * @return the watch, which the caller must close
