@@ -3,24 +3,14 @@ package io.processhub;
 import io.processhub.internal.Values;
 
 /**
- * A callback for the hub's events, as an alternative to a Spring event listener. Beans of
- * this type are registered when the application starts. Use {@link HookRegistry#register}
- * to add hooks at runtime.
+ * A callback for the hub's events, as an alternative to a Spring event listener. Declare
+ * it as a bean, or {@linkplain HookRegistry#register register} it at runtime.
+ *
+ * <pre class="code">
+ * Hook.of("audit", ChildParked.class, (event) -&gt; alert(event.key()));
+ * </pre>
  * <p>
- * A member publishes {@code ChildMoved}, {@code RegistryInserted},
- * {@code RegistryRemoved} and {@code ClaimsChanging}, which cover the children of all
- * members, only if it has a hook or listener for them or for {@link ProcessHubEvent}. The
- * hub looks for such Spring listeners only once, when the context starts.
- * <p>
- * Like children, hooks and listeners run on new threads that inherit no thread-local
- * values. A Spring listener that blocks for 10 seconds is logged with its stack trace.
- * <p>
- * A hook that hangs delays the others only until it is interrupted, and then has its own
- * queue. It loses its remaining events at shutdown.
- * <p>
- * Up to 50,000 events wait for the listeners, and as many for the hooks. Further events
- * are dropped with a warning, as are those that still wait one second after the hub has
- * stopped.
+ * See {@code docs/reference/events.md} for the rules of delivery.
  *
  * @param <E> the event type
  * @param id the ID of the hook; not blank, and unique among the hooks of a member
@@ -69,12 +59,9 @@ public record Hook<E extends ProcessHubEvent>(String id, Class<E> event, int pri
     public interface Action<E extends ProcessHubEvent> {
 
         /**
-         * Handle an event. Events are delivered one at a time on virtual threads, never
-         * on the hub's own threads. An invocation that takes longer than 5 seconds is
-         * interrupted.
+         * Handle an event. An invocation that takes longer than 5 seconds is interrupted.
          * @param event the event
-         * @throws Exception if handling fails; the failure is logged and counted, and
-         * does not affect the hub or other hooks
+         * @throws Exception if handling fails; the failure is logged and counted
          */
         void on(E event) throws Exception;
 

@@ -10,15 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An event in a hub, as observed by this member. Events are published as Spring
- * application events and are also delivered to {@link Hook hooks}.
- * <p>
- * An entity within a range causes events about moves and takeovers only if its type works
- * without being called, for example by implementing {@link ChildLifecycle}.
+ * application events and are also delivered to {@link Hook hooks}. See {@code
+ * docs/reference/events.md} for the exact rules.
  */
 public sealed interface ProcessHubEvent {
 
     /**
-     * A member has joined the hub. Published before any child moves to it.
+     * A member has joined the hub.
      *
      * @param member the member that joined
      */
@@ -26,7 +24,7 @@ public sealed interface ProcessHubEvent {
     }
 
     /**
-     * A member has left the hub. Published before any of its children is taken over.
+     * A member has left the hub.
      *
      * @param member the member that left
      */
@@ -34,11 +32,8 @@ public sealed interface ProcessHubEvent {
     }
 
     /**
-     * A record was added to or changed in this member's view of the registry.
-     * <p>
-     * Published only on members that subscribe to this event or to all hub events, with
-     * either a {@link Hook} or a listener that is registered when the application context
-     * starts.
+     * A record was added to or changed in this member's view of the registry. Published
+     * only if this member has a hook for it, or had a listener at startup.
      *
      * @param row the new record
      */
@@ -46,8 +41,8 @@ public sealed interface ProcessHubEvent {
     }
 
     /**
-     * A child was stopped or has completed, and its registry record is now a tombstone.
-     * Published under the same condition as {@link RegistryInserted}.
+     * A child was stopped or has completed. Published under the same condition as
+     * {@link RegistryInserted}.
      *
      * @param key the child ID
      */
@@ -106,9 +101,8 @@ public sealed interface ProcessHubEvent {
     }
 
     /**
-     * A replica of a child has a new holder. Published on every member as soon as it
-     * receives the change, even if it is neither the old nor the new holder, under the
-     * same condition as {@link RegistryInserted}.
+     * A replica of a child has a new holder. Published on every member, under the same
+     * condition as {@link RegistryInserted}.
      *
      * @param key the child ID
      * @param from the previous holder
@@ -124,10 +118,9 @@ public sealed interface ProcessHubEvent {
     }
 
     /**
-     * This member is about to change the holders or roles of children: to take them over,
-     * to transfer them, or to promote another replica. The registry may reject the change
-     * if another member changed the record first. The hub does not wait for listeners.
-     * Published under the same condition as {@link RegistryInserted}.
+     * This member is about to change the holders or roles of children, although the
+     * registry may still reject the change. Published under the same condition as
+     * {@link RegistryInserted}.
      *
      * @param keys the child IDs
      */
@@ -188,9 +181,7 @@ public sealed interface ProcessHubEvent {
     }
 
     /**
-     * A child that should move stays on this member for now, because it deferred the
-     * move, its state cannot be handed over, or the new owner cannot accept it. The hub
-     * retries the move.
+     * A child that should move stays on this member for now. The hub retries the move.
      *
      * @param key the child ID
      * @param reason a description of why the move was deferred
@@ -199,9 +190,7 @@ public sealed interface ProcessHubEvent {
     }
 
     /**
-     * Members have joined or left, and children are about to be redistributed. Published
-     * again if the membership changes before {@link RedistributionEnded}, in which case
-     * both changes belong to the same redistribution.
+     * Members have joined or left, and children are about to be redistributed.
      *
      * @param joined the members that can now receive children
      * @param left the members that have left or are about to leave
@@ -219,9 +208,8 @@ public sealed interface ProcessHubEvent {
      * The redistribution of children has ended on this member.
      *
      * @param duration the time since the first membership change
-     * @param complete {@code true} if all children that concern this member are on their
-     * owners; {@code false} if the hub stopped waiting after 60 seconds because children
-     * did not end or no member could accept them
+     * @param complete {@code false} if the hub stopped waiting before all children were
+     * on their owners
      */
     record RedistributionEnded(Duration duration, boolean complete) implements ProcessHubEvent {
     }
@@ -282,16 +270,14 @@ public sealed interface ProcessHubEvent {
     }
 
     /**
-     * A poll of the child sources was requested. Published on every member, regardless of
-     * which one polls the sources.
+     * A poll of the child sources was requested.
      */
     record RefreshWanted() implements ProcessHubEvent {
     }
 
     /**
      * A {@link ChildSource} has failed, was slow, or returned far fewer children than
-     * before, so the hub is not stopping the missing children for now. Published on the
-     * polling member when the condition begins and when it changes.
+     * before, so the hub is not stopping the missing children for now.
      *
      * @param source the name of the source
      * @param children the number of children that the source had
@@ -311,8 +297,7 @@ public sealed interface ProcessHubEvent {
     }
 
     /**
-     * This member has lost its quorum. Its children stop, and start and stop requests are
-     * rejected.
+     * This member has lost its quorum, so its children stop.
      *
      * @param visible the number of voters that this member can reach, including itself
      * @param required the number of voters that form a quorum

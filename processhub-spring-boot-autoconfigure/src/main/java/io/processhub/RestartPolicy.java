@@ -6,68 +6,13 @@ import io.processhub.internal.Values;
 
 /**
  * Determines what happens when a child ends without having been requested to stop.
+ *
+ * <pre class="code">
+ * spec.restart(RestartPolicy.DEFAULT.withMode(Mode.TRANSIENT));
+ * </pre>
  * <p>
- * <strong>Resetting the delay.</strong> The restart delay returns to its initial value
- * after a healthy run, a move or a takeover. A run that ends with a failure was healthy
- * if it meets both of these conditions, not counting the time in the constructor:
- * <ul>
- * <li>It lasted at least as long as {@code within}.</li>
- * <li>It lasted two minutes, or twice as long as the longest failed run since the last
- * reset.</li>
- * </ul>
- * <p>
- * For example, a child whose connection attempts each time out after 60 seconds keeps
- * backing off, whereas a feed that is disconnected every five minutes reconnects at once.
- * To back off from failures that take longer than two minutes, raise {@code within}. If
- * the type has a {@linkplain HubProcess#heartbeatTimeout() heartbeat timeout}, a healthy
- * run needs only a heartbeat and a duration of one second.
- * <p>
- * <strong>Quarantine.</strong> A crashed member cannot report the cause, so the hub
- * counts for each child how many members were lost in a row while they ran it. Two losses
- * are in a row if the second occurs within {@code processhub.restart.crash-window} of the
- * takeover.
- * <ul>
- * <li>After one loss, the children are taken over at once. A temporary child is
- * quarantined instead, unless a temporary child with the same type and arguments runs on
- * a surviving member, and the suspect is no newer than the surviving temporary children
- * of its type.</li>
- * <li>After two losses, a child that stands out is started later, in a
- * <em>screening</em>, which shows whether it crashes its member. The others are taken
- * over at once.</li>
- * <li>After three losses, all are screened, oldest first, in up to eight groups. This
- * takes five losses for a child that has moved between two losses, because its member may
- * keep crashing for unrelated reasons.</li>
- * </ul>
- * <p>
- * A child is healthy if it is not quarantined and has not been through two losses in a
- * row. A suspect stands out if no healthy child has its type, if the healthy children of
- * its type mostly share their arguments and none has the suspect's, or if it was created
- * recently and is the newest of its type. A range of entities never stands out.
- * <p>
- * A screening lasts 1.5 times the time between the previous takeover and crash, plus 2
- * seconds, but no longer than the crash window. If a member is lost while only one child
- * is in screening, that child is quarantined, and the others are taken over at once.
- * <p>
- * If another crash would cost the last member or the quorum, a child that stands out is
- * quarantined provisionally. Its error then reads
- * {@code Quarantined until another member joins}. Its screening starts once the cluster
- * can afford to lose a member, and at least 10 seconds after the join. If another suspect
- * has just started on the same member, the screening waits for up to one crash window, so
- * that the hub can attribute a further crash. If a lost member returns without having
- * restarted, its loss does not count, and the children that it delayed or quarantined
- * start at once.
- * <p>
- * The quarantine has these limits:
- * <ul>
- * <li>A faulty child that does not stand out is found only by the screenings after the
- * third loss, so it crashes at least four members.</li>
- * <li>Unrelated crashes can delay or quarantine an innocent child, particularly a
- * temporary one with unique arguments.</li>
- * <li>The crash window begins at the takeover, so it must also cover the wait for a
- * {@linkplain HubProcess#maxStartsPerSecond() start limit}.</li>
- * <li>Counts and quarantines exist only in memory, and do not survive the loss of all
- * members.</li>
- * </ul>
+ * The delay grows with each restart, and is reset by a healthy run, a move or a takeover.
+ * See {@code docs/reference/supervision.md} for the exact rules.
  *
  * @param mode the kinds of termination that cause a restart
  * @param maxRestarts the number of restarts that are allowed within the window before the
@@ -80,8 +25,7 @@ public record RestartPolicy(Mode mode, int maxRestarts, Duration within, Backoff
 
     /**
      * The default policy: {@link Mode#PERMANENT}, at most 100 restarts within 4 seconds,
-     * and {@link Backoff#DEFAULT}. With these delays, a child never reaches the limit, so
-     * it is restarted indefinitely.
+     * and {@link Backoff#DEFAULT}, which is too slow to reach that limit.
      */
     public static final RestartPolicy DEFAULT = new RestartPolicy(Mode.PERMANENT, 100, Duration.ofSeconds(4),
             Backoff.DEFAULT);
@@ -96,8 +40,7 @@ public record RestartPolicy(Mode mode, int maxRestarts, Duration within, Backoff
         TRANSIENT,
 
         /**
-         * Never restart the child. Remove it when it ends. If its stored arguments or
-         * state cannot be read, its start is retried.
+         * Never restart the child. Remove it when it ends.
          */
         TEMPORARY
 
@@ -113,12 +56,8 @@ public record RestartPolicy(Mode mode, int maxRestarts, Duration within, Backoff
         PARK,
 
         /**
-         * Try the child on the member that would own it next, with a reset failure count.
-         * Park it if it also exceeds the limit there, or if there is no such member.
-         * <p>
-         * A relocated child that is running returns only if its former member restarts,
-         * no other member can run it, or you move it or call {@code rebalance()}. A
-         * standby on the former member can still be promoted.
+         * Try the child on the member that would own it next. Park it if it also exceeds
+         * the limit there, or if there is no such member.
          */
         RELOCATE
 
