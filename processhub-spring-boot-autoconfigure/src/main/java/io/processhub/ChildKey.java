@@ -31,10 +31,8 @@ public record ChildKey(String value) implements Comparable<ChildKey> {
 
     /**
      * Create a key for the given ID.
-     * @param value the child ID
-     * @return the key
-     * @throws IllegalArgumentException if the value is blank or too long, or contains a
-     * NUL character or an unpaired surrogate
+     * @throws IllegalArgumentException if the ID is {@linkplain #ChildKey(String)
+     * invalid}
      */
     public static ChildKey of(String value) {
         return new ChildKey(value);

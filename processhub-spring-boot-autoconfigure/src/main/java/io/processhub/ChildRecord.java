@@ -9,20 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The registry record of a child: what should run, which members may run it, and its
- * current status. The record of a stopped child remains for a while as a tombstone, so
- * that delayed updates cannot revive the child.
+ * current status. The record of a stopped child remains for a while as a tombstone.
  *
  * @param spec the child's spec, with its arguments as {@link Json}
  * @param epoch the latest epoch that was granted for the child
- * @param version the version, which increases with every change to the record; an older
- * record never replaces a newer one
- * @param claims the claims of the members that may run the child, in the order in which
- * they were granted
+ * @param version the version, which increases with every change to the record
+ * @param claims the claims of the replicas, in the order in which they were granted
  * @param startId the ID of the request that started the child
- * @param removedAt the time at which the child was stopped, in milliseconds since
- * 1970-01-01T00:00:00Z, or 0 if it should be running
- * @param revision the revision of the spec, which increases with every update; 0 if the
- * spec has not changed since the child was started
+ * @param removedAt when the child was stopped, in milliseconds since
+ * 1970-01-01T00:00:00Z, or 0
+ * @param revision the revision of the spec, which is 0 at the start and increases with
+ * every update
  */
 public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> claims, long startId, long removedAt,
         long revision) {
@@ -36,15 +33,7 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
     /** The metadata entry that holds the {@link #pauseRevision()}. */
     public static final String PAUSE_REVISION_METADATA = "processhub.pause-revision";
 
-    /**
-     * Create a record for a child whose spec has never been updated.
-     * @param spec the child's spec
-     * @param epoch the latest epoch that was granted for the child
-     * @param version the version of the record
-     * @param claims the claims, in the order in which they were granted
-     * @param startId the ID of the request that started the child
-     * @param removedAt the time at which the child was stopped, or 0
-     */
+    /** Create a record for a child whose spec has never been updated. */
     public ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> claims, long startId, long removedAt) {
         this(spec, epoch, version, claims, startId, removedAt, 0);
     }
@@ -54,44 +43,31 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
         claims = List.copyOf(claims);
     }
 
-    /**
-     * Return the ID of the child.
-     * @return the child ID
-     */
+    /** Return the ID of the child. */
     public ChildKey key() {
         return this.spec.key();
     }
 
-    /**
-     * Return whether the child has been stopped and should not run anywhere.
-     * @return {@code true} if this record is a tombstone
-     */
+    /** Return whether the child has been stopped and should not run anywhere. */
     public boolean isRemoved() {
         return this.removedAt != 0;
     }
 
     /**
      * Return whether the child has been stopped and all its claims have been released.
-     * @return {@code true} if the stop is complete
      */
     public boolean isSettled() {
         return isRemoved() && this.claims.isEmpty();
     }
 
-    /**
-     * Return whether the child should be running but is waiting for a member that can run
-     * it.
-     * @return {@code true} if the child is neither stopped nor paused and has no claims
-     */
+    /** Return whether the child should be running, but has no claim yet. */
     public boolean isPending() {
         return !isRemoved() && this.claims.isEmpty() && !isPaused();
     }
 
     /**
-     * Return whether the child is {@linkplain ProcessHubOperations#pauseAll paused} on
-     * request or {@linkplain ChildSpec#paused by its spec}. Its claims remain only until
-     * its instances have ended.
-     * @return {@code true} if the child is paused and has not been stopped
+     * Return whether the child is paused, on request or by its spec, and has not been
+     * stopped. Its claims remain until its instances have ended.
      */
     public boolean isPaused() {
         return hasRequestedPause() || !isRemoved() && this.spec.metadata().containsKey(ChildSpec.DECLARED_PAUSE);
@@ -102,9 +78,8 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
     }
 
     /**
-     * Return the revision of the latest pause or resume. It is independent of the spec's
-     * {@link #revision()}, so that a pause and an update never overwrite each other.
-     * @return the revision, or 0 if the child has never been paused
+     * Return the revision of the latest pause or resume, or 0 if the child has never been
+     * paused.
      */
     public long pauseRevision() {
         String text = this.spec.metadata().get(PAUSE_REVISION_METADATA);
@@ -119,8 +94,6 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
     /**
      * Return the given spec with the metadata entries in which this record stores whether
      * its child is paused.
-     * @param spec a spec of the same child
-     * @return the spec with this record's entries instead of its own
      */
     public ChildSpec withOwnPause(ChildSpec spec) {
         Map<String, String> metadata = new TreeMap<>(spec.metadata());
@@ -137,11 +110,7 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
         return (order != 0) ? order : Boolean.compare(hasRequestedPause(), other.hasRequestedPause());
     }
 
-    /**
-     * Return the claim that the given member holds for this child.
-     * @param member the member ID
-     * @return the claim, or {@code null} if the member holds none
-     */
+    /** Return the claim of the given member, or {@code null} if it holds none. */
     public @Nullable Claim claimOf(MemberId member) {
         for (Claim claim : this.claims) {
             if (claim.member().equals(member)) {
@@ -151,11 +120,7 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
         return null;
     }
 
-    /**
-     * Return the claim of the active replica, or the first such claim if several replicas
-     * are active.
-     * @return the claim, or empty if no replica is active
-     */
+    /** Return the first claim with the active role, if any. */
     public Optional<Claim> active() {
         for (Claim claim : this.claims) {
             if (claim.role() == Role.ACTIVE) {
@@ -166,11 +131,8 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
     }
 
     /**
-     * Return whether this record supersedes another record of the same child. Records are
-     * compared by epoch, version, removal time, start ID, revision, pause revision and
-     * claims, in that order. The order is total, so all members choose the same record.
-     * @param other another record of the same child
-     * @return {@code true} if this record is newer
+     * Return whether this record supersedes another record of the same child. The order
+     * is total, so all members choose the same record.
      */
     public boolean isNewerThan(ChildRecord other) {
         if (this.epoch != other.epoch) {
@@ -196,14 +158,11 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
     }
 
     /**
-     * Return this record with the spec of the given record, if that spec was updated more
-     * recently. This can be the case if the update was made on the other side of a
-     * network partition, or if this record was restored from an older copy. Both records
-     * must stem from the same start, and neither may be a tombstone. The later pause or
-     * resume is adopted in the same way.
-     * @param other another record of the same child
-     * @return a merged record that is newer than both, or this record if there is nothing
-     * to merge
+     * Merge the later spec, and the later pause or resume, of another record of the same
+     * child into this one. Nothing is merged if the records stem from different starts,
+     * or if either is a tombstone.
+     * @return a record that is newer than both, or this record if there is nothing to
+     * merge
      */
     public ChildRecord withLaterSpecOf(ChildRecord other) {
         if (other.startId != this.startId || isRemoved() || other.isRemoved()) {

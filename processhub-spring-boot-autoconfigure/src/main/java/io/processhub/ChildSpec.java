@@ -16,26 +16,18 @@ import io.processhub.internal.Values;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of a child: its ID, type, arguments and options. A spec is immutable,
- * so methods such as {@link #tag(String)} return a modified copy.
- * <p>
- * Specs can also be declared in {@code processhub.children}. Each member starts those
- * that it lists, waits indefinitely for a quorum if it needs one, and treats an existing
- * child as a success. If two application versions list different specs, the version that
- * joined later counts as the newer one. If the type of a durable child has changed, the
- * hub stops the child and starts it from scratch. If the member crashes between those
- * steps, start the child manually.
+ * The description of a child. A spec is immutable, so methods such as
+ * {@link #tag(String)} return a modified copy. <pre class="code">
+ * ChildSpec.of("EUR/USD", PriceFeed.class, args).tag("fx").replicas(2)
+ * </pre>
  *
  * @param key the ID of the child
  * @param type the child type, as declared by {@link HubProcess#value()}
- * @param args the arguments as the caller supplied them, or as {@link Json} in a spec
- * that was read from the registry
+ * @param args the arguments, which are {@link Json} in a spec from the registry
  * @param tags the tags by which {@link ProcessHubOperations#withTag} finds the child
- * @param metadata application-defined key-value pairs; the hub does not interpret the
- * application's entries
+ * @param metadata application-defined key-value pairs
  * @param restart the restart policy, or {@code null} to use the hub's policy
- * @param shutdown the grace period: the time that the child has to end after a stop
- * request before it is reported as stuck; positive and at most 365 days
+ * @param shutdown the grace period in which the child must end after a stop request
  * @param placement the constraints on the members that may run the child
  */
 public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<String> tags,
@@ -68,12 +60,9 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     }
 
     /**
-     * Create a spec for a child whose type is given by name.
-     * @param id the child ID
-     * @param type the child type, as declared by {@link HubProcess#value()}
-     * @param args the arguments: {@code null}, {@link Json}, or any object that can be
-     * bound to the type's arguments
-     * @return the spec
+     * Create a spec for a child whose type is given by name. The arguments are
+     * {@code null}, {@link Json}, or any object that can be bound to the type's
+     * arguments.
      * @throws IllegalArgumentException if the ID is not a valid {@link ChildKey}, or the
      * type is blank
      */
@@ -84,11 +73,6 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
 
     /**
      * Create a spec for a child that takes arguments.
-     * @param <A> the type of the arguments
-     * @param id the child ID
-     * @param type the class that implements the child
-     * @param args the arguments
-     * @return the spec
      * @throws IllegalArgumentException if the ID is not a valid {@link ChildKey}, or the
      * class is not annotated with {@link HubProcess}
      */
@@ -99,9 +83,6 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     /**
      * Create a spec for a child that takes no arguments, or that has no {@code run}
      * method and receives them through {@link #args(Object)}.
-     * @param id the child ID
-     * @param type the class that implements the child
-     * @return the spec
      * @throws IllegalArgumentException if the ID is not a valid {@link ChildKey}, or the
      * class is not annotated with {@link HubProcess}
      */
@@ -139,11 +120,7 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
         }
     }
 
-    /**
-     * Return a copy of this spec with an additional tag.
-     * @param tag the tag to add
-     * @return the modified copy
-     */
+    /** Return a copy of this spec with an additional tag. */
     public ChildSpec tag(String tag) {
         Set<String> more = new LinkedHashSet<>(this.tags);
         more.add(tag);
@@ -151,12 +128,7 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
                 this.placement);
     }
 
-    /**
-     * Return a copy of this spec with a metadata entry added or replaced.
-     * @param name the metadata key
-     * @param value the metadata value
-     * @return the modified copy
-     */
+    /** Return a copy of this spec with a metadata entry added or replaced. */
     public ChildSpec metadata(String name, String value) {
         Map<String, String> more = new TreeMap<>(this.metadata);
         more.put(name, value);
@@ -166,13 +138,8 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
 
     /**
      * Return a copy of this spec that declares whether its child is paused, typically in
-     * a {@link ChildSource}. A paused child keeps its state, but does not run.
-     * <p>
-     * This is independent of {@link ProcessHubOperations#pause} and
-     * {@link ProcessHubOperations#resume}: the child runs only while neither kind of
-     * pause applies. The declaration is stored as a metadata entry.
-     * @param paused whether the child is paused
-     * @return the modified copy
+     * a {@link ChildSource}. This is independent of {@link ProcessHubOperations#pause}:
+     * the child runs only while neither kind of pause applies.
      */
     public ChildSpec paused(boolean paused) {
         Map<String, String> changed = new TreeMap<>(this.metadata);
@@ -181,39 +148,23 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
                 this.placement);
     }
 
-    /**
-     * Return a copy of this spec with the given arguments.
-     * @param args the arguments, or {@code null} for none
-     * @return the modified copy
-     */
+    /** Return a copy of this spec with the given arguments, which may be null. */
     public ChildSpec args(@Nullable Object args) {
         return new ChildSpec(this.key, this.type, args, this.tags, this.metadata, this.restart, this.shutdown,
                 this.placement);
     }
 
-    /**
-     * Return a copy of this spec with its own restart policy.
-     * @param restart the policy to use instead of the hub's policy
-     * @return the modified copy
-     */
+    /** Return a copy of this spec with its own restart policy. */
     public ChildSpec restart(RestartPolicy restart) {
         return new ChildSpec(this.key, this.type, this.args, this.tags, this.metadata, restart, this.shutdown,
                 this.placement);
     }
 
     /**
-     * Return a copy of this spec with its own number of replicas, instead of the hub's.
-     * The additional replicas are standbys, unless the hub's replication model is {@code
-     * active-active}. <strong>A standby also executes {@code run}</strong>, so the child
-     * must check {@link ChildContext#role()} before it does its work.
-     * <p>
-     * An {@linkplain ProcessHubOperations#update update} of the number does not restart
-     * the active replica. The number is stored in the metadata entry {@code
-     * processhub.replicas}.
-     * @param replicas the number of replicas including the active one, from 1 to 100; if
-     * there are fewer members, each runs one replica
-     * @return the modified copy
-     * @throws IllegalArgumentException if the number is out of range
+     * Return a copy of this spec with its own number of replicas, including the active
+     * one. A standby also executes {@code run}, so the child must call
+     * {@link ChildContext#awaitActiveRole()} before it does its work.
+     * @throws IllegalArgumentException if the number is not from 1 to 100
      */
     public ChildSpec replicas(int replicas) {
         Values.check(replicas >= 1 && replicas <= MAX_REPLICAS, "replicas", replicas,
@@ -221,10 +172,7 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
         return metadata(REPLICAS_METADATA, Integer.toString(replicas));
     }
 
-    /**
-     * Return the child's own number of replicas.
-     * @return the number, or empty if the hub's number applies
-     */
+    /** Return the child's own number of replicas, or empty if the hub's applies. */
     public OptionalInt replicas() {
         String text = this.metadata.get(REPLICAS_METADATA);
         try {
@@ -238,8 +186,6 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
 
     /**
      * Return a copy of this spec with the given grace period.
-     * @param shutdown the time that the child has to end after a stop request
-     * @return the modified copy
      * @throws IllegalArgumentException if the duration is not positive or exceeds 365
      * days
      */
@@ -251,9 +197,6 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     /**
      * Return a copy of this spec whose child runs only on members with the given label.
      * If several labels are required, a member must have all of them.
-     * @param name the label name
-     * @param value the label value
-     * @return the modified copy
      */
     public ChildSpec requireLabel(String name, String value) {
         Map<String, String> more = new TreeMap<>(this.placement.labels());
@@ -262,21 +205,16 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     }
 
     /**
-     * Return a copy of this spec whose child is bound to the given members. This requires
-     * the {@code guided} distribution strategy.
-     * @param members the {@linkplain Member#name() member names}, one for each replica
-     * @return the modified copy
+     * Return a copy of this spec whose child is bound to the {@linkplain Member#name()
+     * named} members, one for each replica. This requires the {@code guided} distribution
+     * strategy.
      * @throws IllegalArgumentException if a name occurs more than once
      */
     public ChildSpec boundTo(List<String> members) {
         return placement(new Placement(this.placement.labels(), members));
     }
 
-    /**
-     * Return a copy of this spec with the given placement constraints.
-     * @param placement the constraints, which replace the current ones
-     * @return the modified copy
-     */
+    /** Return a copy of this spec with its placement constraints replaced. */
     public ChildSpec placement(Placement placement) {
         return new ChildSpec(this.key, this.type, this.args, this.tags, this.metadata, this.restart, this.shutdown,
                 placement);
@@ -285,7 +223,6 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     /**
      * Return a description that is safe to log. It omits the arguments and metadata,
      * which may contain secrets.
-     * @return the ID, type and tags
      */
     @Override
     public String toString() {

@@ -10,10 +10,7 @@ public final class ChildStartException extends ProcessHubException {
 
     private final transient StartResult result;
 
-    /**
-     * Create an exception for a failed start.
-     * @param result the result that contains the errors
-     */
+    /** Create an exception for a failed start. */
     public ChildStartException(StartResult result) {
         super(ErrorText.of("started", result.errors())
                 + (result.rolledBack() ? "; the other children were rolled back" : ""));
@@ -23,7 +20,6 @@ public final class ChildStartException extends ProcessHubException {
     /**
      * Return the complete result of the start. The result is not retained when this
      * exception is serialized.
-     * @return the result
      */
     public StartResult result() {
         return this.result;

@@ -10,10 +10,7 @@ public final class ChildStopException extends ProcessHubException {
 
     private final transient StopResult result;
 
-    /**
-     * Create an exception for a failed stop.
-     * @param result the result that contains the errors
-     */
+    /** Create an exception for a failed stop. */
     public ChildStopException(StopResult result) {
         super(ErrorText.of("stopped", result.errors()));
         this.result = result;
@@ -22,7 +19,6 @@ public final class ChildStopException extends ProcessHubException {
     /**
      * Return the complete result of the stop. The result is not retained when this
      * exception is serialized.
-     * @return the result
      */
     public StopResult result() {
         return this.result;

@@ -12,10 +12,7 @@ public final class ChildUpdateException extends ProcessHubException {
 
     private final transient UpdateResult result;
 
-    /**
-     * Create an exception for a failed update.
-     * @param result the result that contains the errors
-     */
+    /** Create an exception for a failed update. */
     public ChildUpdateException(UpdateResult result) {
         super(ErrorText.of("updated", result.errors()));
         this.result = result;
@@ -24,7 +21,6 @@ public final class ChildUpdateException extends ProcessHubException {
     /**
      * Return the complete result of the update. The result is not retained when this
      * exception is serialized.
-     * @return the result
      */
     public UpdateResult result() {
         return this.result;

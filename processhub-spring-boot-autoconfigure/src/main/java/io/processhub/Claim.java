@@ -8,12 +8,11 @@ import org.jspecify.annotations.Nullable;
  * replica.
  *
  * @param member the member that holds the claim
- * @param epoch the fencing token of the claim, which is greater than that of every
- * earlier claim for the child
+ * @param epoch the fencing token, which is greater than that of every earlier claim for
+ * the child
  * @param role the role of the replica
  * @param state the status of the replica
- * @param incarnation the number of times that the replica has been started under this
- * claim
+ * @param incarnation the number of starts under this claim
  * @param problem what the replica has not recovered from, or {@code null} if it is
  * healthy
  */
@@ -74,47 +73,38 @@ public record Claim(MemberId member, long epoch, Role role, State state, int inc
         /** The replica keeps failing, and its backoff grows. */
         FAILING,
 
-        /** The standby is parked because the active replica is. */
+        /** The standby is parked because the active replica is parked. */
         PARKED_WITH_ACTIVE,
 
         /**
-         * The replica may have crashed its members, and waits for a screening, in which
-         * it starts apart from other suspects.
+         * The replica is suspected of crashing its members. It waits for a screening, in
+         * which it starts separately from other suspects.
          */
         AWAITING_SCREENING,
 
-        /** The replica is the only such suspect that its member has started recently. */
+        /** The replica is the only suspect that its member has started recently. */
         IN_SCREENING,
 
         /** The replica is a suspect, and the cluster would not survive another crash. */
         QUARANTINED_UNTIL_JOIN,
 
-        /** The replica is temporary, and gets no second chance to crash a member. */
+        /** The replica is a suspect whose restart mode is temporary. */
         QUARANTINED_TEMPORARY,
 
         /** The replica's member was lost during its screening. */
         QUARANTINED;
 
-        /**
-         * Return whether a running replica in this condition does its work.
-         * @return {@code true} if it is healthy, or fails only after healthy runs
-         */
+        /** Return whether this condition is {@link #HEALTHY} or {@link #RELAPSING}. */
         public boolean isWorking() {
             return this == HEALTHY || this == RELAPSING;
         }
 
-        /**
-         * Return whether the replica has failed repeatedly.
-         * @return {@code true} if it is failing or relapsing
-         */
+        /** Return whether this condition is {@link #FAILING} or {@link #RELAPSING}. */
         public boolean keepsFailing() {
             return this == FAILING || this == RELAPSING;
         }
 
-        /**
-         * Return whether the replica is suspected of crashing its members.
-         * @return {@code true} before and during a screening, and in quarantine
-         */
+        /** Return whether the replica is suspected of crashing its members. */
         public boolean isSuspect() {
             return switch (this) {
                 case AWAITING_SCREENING, IN_SCREENING, QUARANTINED_UNTIL_JOIN, QUARANTINED_TEMPORARY, QUARANTINED ->
@@ -129,10 +119,9 @@ public record Claim(MemberId member, long epoch, Role role, State state, int inc
      * A condition other than {@link Condition#HEALTHY}, with its cause.
      *
      * @param condition the condition
-     * @param error a description for display, which is truncated to
-     * {@link #MAX_ERROR_LENGTH}
-     * @param member the member that a suspect may have crashed or is tried on, otherwise
-     * {@code null}
+     * @param error a description, which is truncated to {@link #MAX_ERROR_LENGTH}
+     * @param member the member that a suspect may have crashed or is screened on,
+     * otherwise {@code null}
      */
     public record Problem(Condition condition, String error, @Nullable MemberId member) {
 
@@ -141,11 +130,7 @@ public record Claim(MemberId member, long epoch, Role role, State state, int inc
             error = Values.wellFormed(error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)));
         }
 
-        /**
-         * Return the problem of a single failure.
-         * @param error the description
-         * @return the problem
-         */
+        /** Return the problem of a single failure. */
         public static Problem of(String error) {
             return new Problem(Condition.RECOVERING, error, null);
         }
@@ -155,46 +140,30 @@ public record Claim(MemberId member, long epoch, Role role, State state, int inc
     /** The maximum length of the error text, in characters. */
     public static final int MAX_ERROR_LENGTH = 500;
 
-    /**
-     * Return how well the replica works.
-     * @return the condition
-     */
+    /** Return how well the replica works. */
     public Condition condition() {
         return (this.problem != null) ? this.problem.condition() : Condition.HEALTHY;
     }
 
     /**
-     * Return the description of the replica's problem. Its wording may change.
-     * @return the text of the last failure, or {@code null} if the replica is healthy
+     * Return the description of the replica's problem, or {@code null} if it is healthy.
+     * Its wording may change.
      */
     public @Nullable String error() {
         return (this.problem != null) ? this.problem.error() : null;
     }
 
-    /**
-     * Return whether the replica is parked because it may have crashed a member.
-     * @return {@code true} if it is quarantined
-     */
+    /** Return whether the replica is parked because it may have crashed a member. */
     public boolean isQuarantined() {
         return this.state == State.FAILED && condition().isSuspect();
     }
 
-    /**
-     * Return a copy of this claim with the given status.
-     * @param state the status of the replica
-     * @param incarnation the number of starts under this claim
-     * @param problem the problem, or {@code null} if the replica is healthy
-     * @return the modified copy
-     */
+    /** Return a copy of this claim with the given status. */
     public Claim with(State state, int incarnation, @Nullable Problem problem) {
         return new Claim(this.member, this.epoch, this.role, state, incarnation, problem);
     }
 
-    /**
-     * Return this claim with the given role.
-     * @param role the role of the replica
-     * @return a modified copy, or this claim if it already has the role
-     */
+    /** Return this claim with the given role. */
     public Claim with(Role role) {
         return (role == this.role) ? this
                 : new Claim(this.member, this.epoch, role, this.state, this.incarnation, this.problem);

@@ -13,22 +13,15 @@ import io.processhub.internal.Values;
  * Options for starting children. Begin with {@link #defaults()}. Options are immutable,
  * so methods such as {@link #timeout(Duration)} return a modified copy.
  *
- * @param timeout how long to wait for each member's response; positive and at most 365
- * days. A large request is sent in parts, and its timeout restarts while it makes
- * progress.
- * @param checkExisting whether the whole request is rejected if any of its IDs already
- * exists; otherwise, the remaining children are started
+ * @param timeout how long to wait for each member's response
+ * @param checkExisting whether an existing ID causes the whole request to be rejected
  * @param onFailure what happens to the started children if others fail to start
- * @param logFailures whether failures are also logged as warnings; IDs that already exist
- * are never logged
+ * @param logFailures whether failures are also logged as warnings
  * @param tags the tags to add to every spec
- * @param metadata the metadata to add to every spec; a spec's own entries take precedence
- * @param mapping the names of the members to which children are bound, by child ID, for
- * the {@code guided} strategy
- * @param afterCommit whether a start within a transaction waits for the commit; see
- * {@link #afterCommit(boolean)}
- * @param awaitBuilt whether the result waits until the children's beans have been created
- * and begin to run; see {@link #awaitBuilt(boolean)}
+ * @param metadata the metadata to add to every spec
+ * @param mapping the names of the members to which children are bound, by child ID
+ * @param afterCommit whether a start within a transaction waits for the commit
+ * @param awaitBuilt whether the result waits until the children's beans begin to run
  */
 public record StartOptions(Duration timeout, boolean checkExisting, OnFailure onFailure, boolean logFailures,
         Set<String> tags, Map<String, String> metadata, Map<String, List<String>> mapping, boolean afterCommit,
@@ -67,16 +60,13 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
     /**
      * Return the default options: the timeout is 10 seconds, an existing ID causes the
      * whole request to be rejected, and failures are logged but not rolled back.
-     * @return the default options
      */
     public static StartOptions defaults() {
         return DEFAULTS;
     }
 
     /**
-     * Return a copy of these options with the given timeout.
-     * @param timeout how long to wait for each member's response
-     * @return the modified copy
+     * Return a copy with the given timeout.
      * @throws IllegalArgumentException if the timeout is not positive or exceeds 365 days
      */
     public StartOptions timeout(Duration timeout) {
@@ -85,41 +75,27 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
     }
 
     /**
-     * Return a copy of these options that specifies how existing IDs are handled.
-     * @param checkExisting {@code true} to reject the whole request if any of its IDs
-     * already exists, {@code false} to start the remaining children
-     * @return the modified copy
+     * Return a copy that specifies whether an existing ID causes the whole request to be
+     * rejected. Otherwise, the remaining children are started.
      */
     public StartOptions checkExisting(boolean checkExisting) {
         return new StartOptions(this.timeout, checkExisting, this.onFailure, this.logFailures, this.tags, this.metadata,
                 this.mapping, this.afterCommit, this.awaitBuilt);
     }
 
-    /**
-     * Return a copy of these options with the given failure handling.
-     * @param onFailure what happens to the started children if others fail to start
-     * @return the modified copy
-     */
+    /** Return a copy with the given failure handling. */
     public StartOptions onFailure(OnFailure onFailure) {
         return new StartOptions(this.timeout, this.checkExisting, onFailure, this.logFailures, this.tags, this.metadata,
                 this.mapping, this.afterCommit, this.awaitBuilt);
     }
 
-    /**
-     * Return a copy of these options that specifies whether failures are logged.
-     * @param logFailures {@code false} to suppress logging when failures are expected
-     * @return the modified copy
-     */
+    /** Return a copy that specifies whether failures are logged. */
     public StartOptions logFailures(boolean logFailures) {
         return new StartOptions(this.timeout, this.checkExisting, this.onFailure, logFailures, this.tags, this.metadata,
                 this.mapping, this.afterCommit, this.awaitBuilt);
     }
 
-    /**
-     * Return a copy of these options that adds a tag to every spec.
-     * @param tag the tag to add
-     * @return the modified copy
-     */
+    /** Return a copy that adds a tag to every spec. */
     public StartOptions tag(String tag) {
         Set<String> more = new LinkedHashSet<>(this.tags);
         more.add(tag);
@@ -128,11 +104,8 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
     }
 
     /**
-     * Return a copy of these options that adds a metadata entry to every spec that does
-     * not already have the key.
-     * @param name the metadata key
-     * @param value the metadata value
-     * @return the modified copy
+     * Return a copy that adds a metadata entry to every spec that does not already have
+     * the key.
      */
     public StartOptions metadata(String name, String value) {
         Map<String, String> more = new TreeMap<>(this.metadata);
@@ -142,11 +115,8 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
     }
 
     /**
-     * Return a copy of these options that binds a child to the given members. This
-     * requires the {@code guided} distribution strategy.
-     * @param id the child ID
-     * @param members the {@linkplain Member#name() member names}, one for each replica
-     * @return the modified copy
+     * Return a copy that binds a child to the {@linkplain Member#name() named} members,
+     * one for each replica. This requires the {@code guided} distribution strategy.
      * @throws IllegalArgumentException if {@code members} is empty
      */
     public StartOptions mapping(String id, List<String> members) {
@@ -154,11 +124,8 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
     }
 
     /**
-     * Return a copy of these options that binds several children to members. This
-     * requires the {@code guided} distribution strategy.
-     * @param members the {@linkplain Member#name() member names} by child ID
-     * @return the modified copy
-     * @throws IllegalArgumentException if a child is mapped to no members
+     * Return a copy that binds several children to members, by child ID.
+     * @see #mapping(String, List)
      */
     public StartOptions mapping(Map<String, List<String>> members) {
         Map<String, List<String>> more = new TreeMap<>(this.mapping);
@@ -168,12 +135,9 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
     }
 
     /**
-     * Return a copy of these options that specifies whether the start waits for the
-     * current Spring transaction, if there is one. If so, the children start after the
-     * commit. After a rollback, they do not start and the future is canceled. The future
-     * times out if the transaction stays open, so wait for it afterward.
-     * @param afterCommit {@code true} to start the children after the commit
-     * @return the modified copy
+     * Return a copy that specifies whether the children start only after the current
+     * Spring transaction has committed. A rollback cancels the future. Do not wait for
+     * the future within the transaction.
      */
     public StartOptions afterCommit(boolean afterCommit) {
         return new StartOptions(this.timeout, this.checkExisting, this.onFailure, this.logFailures, this.tags,
@@ -181,13 +145,9 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
     }
 
     /**
-     * Return a copy of these options that specifies whether the result waits until the
-     * children's beans have been created and begin to run. If so, a child whose
-     * constructor throws an exception is reported as an error, is not restarted, and
-     * triggers {@link OnFailure#ROLLBACK} if that is selected. The wait for a
-     * {@linkplain HubProcess#maxStartsPerSecond() start limit} counts toward the timeout.
-     * @param awaitBuilt {@code true} to wait for the beans
-     * @return the modified copy
+     * Return a copy that specifies whether the result waits until the children's beans
+     * begin to run. If so, a child whose constructor throws is reported as an error, and
+     * is not restarted.
      */
     public StartOptions awaitBuilt(boolean awaitBuilt) {
         return new StartOptions(this.timeout, this.checkExisting, this.onFailure, this.logFailures, this.tags,

@@ -9,13 +9,10 @@ import java.util.Optional;
 /**
  * The immutable result of a start request.
  *
- * @param started the started children in the order of the request, each with the claims
- * of all its replicas
- * @param errors one error for each child that failed; a child that was started but did
- * not get all its replicas in time appears both here and in {@code started}
- * @param rolledBack whether the children in {@code started} were stopped because others
- * failed, and any child that received no response is stopped if it starts late; {@code
- * false} if a child could not be stopped, which is then listed in {@code errors}
+ * @param started the started children in the order of the request, with their claims
+ * @param errors one error for each child that failed or did not get all its replicas in
+ * time
+ * @param rolledBack whether the started children were stopped because others failed
  */
 public record StartResult(Map<ChildKey, List<Claim>> started, List<ChildError> errors, boolean rolledBack) {
 
@@ -36,50 +33,33 @@ public record StartResult(Map<ChildKey, List<Claim>> started, List<ChildError> e
         errors = List.copyOf(errors);
     }
 
-    /**
-     * Return the overall outcome.
-     * @return {@link Status#OK} if there are no errors, otherwise {@link Status#ERROR}
-     */
+    /** Return {@link Status#ERROR} if there are errors, otherwise {@link Status#OK}. */
     public Status status() {
         return this.errors.isEmpty() ? Status.OK : Status.ERROR;
     }
 
-    /**
-     * Return whether all children were started.
-     * @return {@code true} if there are no errors
-     */
+    /** Return whether all children were started. */
     public boolean isOk() {
         return this.errors.isEmpty();
     }
 
-    /**
-     * Return the IDs of the started children, in the form that
-     * {@link ProcessHubOperations#stopAll} accepts.
-     * @return the IDs, in the order of the request
-     */
+    /** Return the IDs of the started children, in the order of the request. */
     public List<String> ids() {
         return this.started.keySet().stream().map(ChildKey::value).toList();
     }
 
-    /**
-     * Return the ID of the first started child.
-     * @return the ID, or empty if no child was started
-     */
+    /** Return the ID of the first started child, if any. */
     public Optional<String> first() {
         return this.started.keySet().stream().map(ChildKey::value).findFirst();
     }
 
-    /**
-     * Return the members that run at least one of the started children.
-     * @return the distinct member IDs, sorted
-     */
+    /** Return the distinct members that run the started children, sorted by ID. */
     public List<MemberId> members() {
         return this.started.values().stream().flatMap(List::stream).map(Claim::member).distinct().sorted().toList();
     }
 
     /**
      * Return this result, or throw an exception if it contains errors.
-     * @return this result
      * @throws ChildStartException if there is at least one error
      */
     public StartResult orThrow() {

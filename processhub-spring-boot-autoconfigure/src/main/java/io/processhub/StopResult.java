@@ -20,25 +20,18 @@ public record StopResult(Map<ChildKey, List<MemberId>> stopped, List<ChildError>
         errors = List.copyOf(errors);
     }
 
-    /**
-     * Return whether all children were stopped.
-     * @return {@code true} if there are no errors
-     */
+    /** Return whether all children were stopped. */
     public boolean isOk() {
         return this.errors.isEmpty();
     }
 
-    /**
-     * Return the IDs of the stopped children.
-     * @return the IDs, in the order of the request
-     */
+    /** Return the IDs of the stopped children, in the order of the request. */
     public List<String> ids() {
         return this.stopped.keySet().stream().map(ChildKey::value).toList();
     }
 
     /**
      * Return this result, or throw an exception if it contains errors.
-     * @return this result
      * @throws ChildStopException if there is at least one error
      */
     public StopResult orThrow() {

@@ -17,25 +17,18 @@ public record UpdateResult(List<ChildKey> updated, List<ChildError> errors) {
         errors = List.copyOf(errors);
     }
 
-    /**
-     * Return whether all children were updated.
-     * @return {@code true} if there are no errors
-     */
+    /** Return whether all children were updated. */
     public boolean isOk() {
         return this.errors.isEmpty();
     }
 
-    /**
-     * Return the IDs of the children for which the request succeeded.
-     * @return the IDs, in the order of the request
-     */
+    /** Return the IDs of the {@link #updated()} children. */
     public List<String> ids() {
         return this.updated.stream().map(ChildKey::value).toList();
     }
 
     /**
      * Return this result, or throw an exception if it contains errors.
-     * @return this result
      * @throws ChildUpdateException if there is at least one error
      */
     public UpdateResult orThrow() {

@@ -61,15 +61,16 @@ import static org.awaitility.Awaitility.await;
 /**
  * Runs a single child in a test, without Spring and without a cluster. The child runs and
  * receives calls as it does in a hub, and its arguments, states and messages are
- * serialized as JSON.
+ * serialized as JSON. <pre class="code">
+ * try (ChildTestKit kit = ChildTestKit.entity(Wallet.class, "ada").with(ledger).start()) {
+ *     kit.client(WalletApi.class).deposit(30);
+ *     assertThat(kit.savedState()).contains(new Balance(30));
+ * }
+ * </pre>
  * <p>
- * {@link ChildContext#sleep}, alarms and idle timeouts use a simulated clock that only
- * {@link #timePasses} advances. The test fails if the child does not sleep or end within
- * 30 seconds of real time in that method, or if any other wait exceeds one minute.
- * <p>
- * The kit honors postponements and pauses of messages, but applies no limits or timeouts.
- * If a pause names a limit, the kit therefore pauses the messages to the type of that
- * name.
+ * {@link ChildContext#sleep}, alarms, messages and idle timeouts use a simulated clock
+ * that {@link #timePasses} advances. The differences from a hub are listed in
+ * {@code docs/reference/testing.md}.
  */
 public final class ChildTestKit implements AutoCloseable {
 
@@ -590,8 +591,8 @@ public final class ChildTestKit implements AutoCloseable {
 
     /**
      * Return the messages that the child has sent and that have not taken effect. If no
-     * {@linkplain #connect connected} kit has a receiver's type, the simple name of its
-     * interface stands in for it.
+     * {@linkplain #connect connected} kit has the type of a receiver, the simple name of
+     * the receiver's interface is used as that type.
      * @return the pending messages and dead letters, in the order in which they are due
      */
     public List<SentMessage> messages() {
@@ -599,7 +600,7 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     /**
-     * Return those of the {@link #messages()} that have a group and a priority.
+     * Return those of the {@link #messages()} that have the given group and priority.
      * @param group the group, or {@code null} for the messages without one
      * @param priority the priority
      * @return the pending messages and dead letters, in the order in which they are due

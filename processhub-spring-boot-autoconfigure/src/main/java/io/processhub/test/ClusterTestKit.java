@@ -49,20 +49,18 @@ import static org.awaitility.Awaitility.await;
 /**
  * Runs an application as a cluster of up to five members in one JVM. A test can kill
  * members, shut them down and partition the network between them. No outside member joins
- * the cluster.
+ * the cluster. <pre class="code">
+ * try (ClusterTestKit cluster = ClusterTestKit.of(TradesApplication.class).start(2)) {
+ *     cluster.hub().start(spec).join().orThrow();
+ *     TestMember first = cluster.awaitRunning("EUR/USD");
+ *     cluster.kill(first);
+ *     cluster.awaitRunningElsewhere("EUR/USD", first);
+ * }
+ * </pre>
  * <p>
  * A method that waits for a condition fails the test if the condition is not met within
- * one minute. This class is not thread-safe.
- * <p>
- * The kit rejects an application that supplies its own Hazelcast configuration. A member
- * counts as unreachable only after 60 seconds without heartbeats, so that a busy machine
- * causes no partition. {@link #kill} and {@link #split} are detected immediately.
- * <p>
- * The cluster can share the database of an application, because it uses a temporary hub
- * ID and deletes its rows when it closes. To recover the children of another cluster,
- * pass the same {@code processhub.hub-id} to {@link #properties}. {@link #messages()} and
- * {@link #awaitMessages()} need a shared database. A named embedded database is also
- * shared with the cached contexts of other tests.
+ * one minute. This class is not thread-safe. The rules for the cluster's network and
+ * database are in {@code docs/reference/testing.md}.
  */
 public final class ClusterTestKit implements AutoCloseable {
 

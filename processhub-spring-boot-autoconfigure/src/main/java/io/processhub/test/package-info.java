@@ -4,10 +4,7 @@
  * members. By default, the hub of a Spring test context is isolated and joins no other
  * member. The contract classes test an application's own durable stores.
  * <p>
- * An isolated hub has its own cluster name and loopback port, even if the application
- * configures Hazelcast with a {@code Config} bean or a file. It stores its entities,
- * durable children and arbiter row under a hub ID with a suffix that begins with
- * {@code @test-}.
+ * The exact rules are in {@code docs/reference/testing.md}.
  */
 @NullMarked
 package io.processhub.test;
