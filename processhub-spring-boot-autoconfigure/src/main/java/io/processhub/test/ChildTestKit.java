@@ -731,8 +731,8 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     /**
-     * Return a client with options, such as an idempotency key. The client of an entity
-     * always throws declared exceptions as their own type.
+     * Return a client with options, such as an idempotency key. As in a hub, the client
+     * throws declared exceptions as their own type.
      * <p>
      * The kit does not retry calls.
      * @param <T> the type of the interface
