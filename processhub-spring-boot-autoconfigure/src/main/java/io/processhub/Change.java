@@ -23,7 +23,6 @@ public sealed interface Change {
     /**
      * Create a change in which a member with weight 1 joins.
      * @param name the address that the member will listen on, as {@code host:port}
-     * @return the change
      */
     static Change join(String name) {
         return new Join(name, 1);
@@ -32,7 +31,6 @@ public sealed interface Change {
     /**
      * Create a change in which a member leaves, either gracefully or by crashing.
      * @param member the member that leaves
-     * @return the change
      */
     static Change leave(MemberId member) {
         return new Leave(member);
@@ -42,7 +40,6 @@ public sealed interface Change {
      * Create a change in which a member gets a different weight.
      * @param member the member whose weight changes
      * @param weight the new weight; greater than 0 and at most 1000
-     * @return the change
      * @throws IllegalArgumentException if the weight is out of range
      */
     static Change weight(MemberId member, double weight) {

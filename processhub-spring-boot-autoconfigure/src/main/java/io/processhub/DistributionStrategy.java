@@ -9,70 +9,48 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Strategy that selects the members that should run a child, called its owners. It does
- * not place entities, which always follow a hash ring.
+ * not place entities.
  * <p>
- * Every member calls its own instance. An implementation must not block, and its result
- * must depend only on the arguments. Otherwise, members could disagree and move a child
- * back and forth.
- * <p>
- * An implementation must be thread-safe, as the built-in strategies are. It is called
- * concurrently by the event loops of all hubs that share it and by callers of
- * {@link ProcessHubOperations#plan}.
- * <p>
- * If the strategy throws an exception on the event loop, the hub reports it, the
- * operation that needed the result fails, and children stay on their current members.
- * During {@code plan}, the exception propagates to the caller.
- * <p>
- * Use {@link Member#place()} to identify a member for placement. It stays the same when
- * the member restarts or is replaced by one with a newer application version.
+ * An implementation must be thread-safe and must not block. Its result must depend only
+ * on the arguments, or members could disagree and move a child back and forth. {@code
+ * docs/reference/custom-strategies.md} has an example and the exact rules.
  */
 @FunctionalInterface
 public interface DistributionStrategy {
 
     /**
-     * Select the owners of the given children. Children are passed in batches because
-     * selecting them one at a time is more expensive.
+     * Select the owners of the given children.
      * @param specs the children to place
      * @param members the members that accept children, oldest first; may be empty
      * @param copies the number of owners that each child should have; at least 1
      * @return for each child, up to {@code copies} distinct members in order of
-     * preference; fewer if there are not enough members
+     * preference
      */
     Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies);
 
     /**
-     * Return the share of the children for which each member is the preferred owner. The
-     * result is for display only.
+     * Return the share of the children for which each member is the preferred owner, for
+     * display only.
      * @param members the members that accept children, oldest first
-     * @return the shares from 0 to 1, or an empty map (the default) if they cannot be
-     * determined
+     * @return the shares from 0 to 1, or an empty map (the default) if they are unknown
      */
     default Map<MemberId, Double> shares(List<Member> members) {
         return Map.of();
     }
 
     /**
-     * Select the owners of the given children with access to the other children and their
-     * holders. This is the method that the hub calls. By default, it delegates to
-     * {@link #owners(Collection, List, int)}.
-     * @param specs the children to place
-     * @param context the local member's view of the hub
-     * @return for each child, up to {@link DistributionContext#copies()} distinct members
-     * in order of preference
+     * Select the owners with access to the local member's view of the hub. The hub calls
+     * this method, which by default delegates to {@link #owners(Collection, List, int)}.
      */
     default Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
         return owners(specs, context.members(), context.copies());
     }
 
     /**
-     * Return the children of a start request that must be rejected. This method is called
-     * once for each request, on the caller's member.
-     * <p>
-     * The default implementation rejects children that require labels that no member has.
-     * It also rejects children that are bound to members, because most strategies ignore
-     * such bindings.
+     * Return the children of a start request that must be rejected. By default, these are
+     * the children that are bound to members, or require labels that no member has.
      * @param specs the children to be started
-     * @param context the local member's view of the hub
+     * @param context the calling member's view of the hub
      * @return the reason for each rejected child, as a clause that follows {@code "child
      * 'id': "} in the error message
      */
@@ -93,18 +71,15 @@ public interface DistributionStrategy {
 
     /**
      * Return whether a member that receives a start request accepts the child without
-     * consulting its own strategy, provided that it accepts children and has the required
-     * labels. Enable this if the result depends on the caller's view, because the
-     * receiving member sees only some of the children in the request.
-     * @return {@code true} to accept the caller's choice; {@code false} by default
+     * consulting its own strategy. The default is {@code false}.
      */
     default boolean trustsCaller() {
         return false;
     }
 
     /**
-     * Return how members measure the load that {@link DistributionContext#load} provides.
-     * @return the sampling settings, or {@code null} (the default) to disable sampling
+     * Return how members measure their {@linkplain DistributionContext#load load}, or
+     * {@code null} (the default) to disable sampling.
      */
     default @Nullable LoadSampling loadSampling() {
         return null;

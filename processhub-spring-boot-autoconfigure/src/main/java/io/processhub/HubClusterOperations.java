@@ -5,62 +5,48 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Operations that inspect and control a hub's members, its quorum and the placement of
- * its children. See {@link ProcessHubOperations} for the rules that apply to all
- * operations.
+ * its children. The methods that return {@code void} take effect asynchronously. {@code
+ * docs/reference/members.md} has the exact rules.
+ *
+ * @see ProcessHubOperations
  */
 public interface HubClusterOperations {
 
     /**
-     * Move a child to another member, using the migration strategy. If the child has
-     * replicas, the active one moves. The child stays on the target until a member joins
-     * or leaves, and then returns to the owner that the distribution strategy selects. A
-     * child with standbys stays until a {@link #rebalance()}, or until the member that it
-     * came from leaves. If the target has a standby, the two replicas swap their roles. A
-     * pause of the child also ends the move. Moving an entity moves its whole range.
+     * Move a child to another member. The move is temporary: a {@link #rebalance()} or a
+     * change of members can undo it.
      * @param id the child ID
      * @param member the target, one of {@link #members()}
      * @return a future that completes when the target holds the child, or fails with a
-     * {@link ChildMoveException} that explains why the child was not moved
+     * {@link ChildMoveException}
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
     CompletableFuture<Void> move(String id, MemberId member);
 
     /**
-     * Hand over all children of this member to the other members, and then leave the hub.
-     * The application keeps running, but lookups on this member are no longer kept up to
-     * date. To rejoin, call {@link #stopHub()} and then {@link #startHub()}.
-     * @return a future that completes when no children remain on this member, and the
-     * successors of active-active replicas with heartbeats have sent one or failed
+     * Hand over all children of this member, and then leave the hub. To rejoin, call
+     * {@link #stopHub()} and then {@link #startHub()}.
+     * @return a future that completes when no children remain on this member
      */
     CompletableFuture<Void> drain();
 
     /**
-     * Stop assigning children to this member. The member keeps its current children and
-     * continues to vote, but no other children start on it, move to it or are taken over
-     * by it. This lasts until {@link #uncordon()} is called or the hub stops on this
-     * member. It still activates entities in the ranges that it holds.
-     * <p>
-     * While all members are cordoned, start requests are rejected and the children of a
-     * lost member are not taken over. This method returns immediately.
+     * Stop assigning children to this member until {@link #uncordon()} is called or the
+     * hub stops. The member keeps its current children.
      * @throws HubNotRunningException if the hub is not running on this member
      */
     void cordon();
 
     /**
-     * Let this member accept children again after {@link #cordon()}. Its share of the
-     * children moves to it.
+     * Let this member accept children again after {@link #cordon()}.
      * @throws HubNotRunningException if the hub is not running on this member
      */
     void uncordon();
 
     /**
-     * Change this member's share of the children relative to the other members, until the
-     * hub stops on this member. If the distribution strategy moves children when members
-     * join, children move to or from this member to match the new share. Use
-     * {@link #plan} to preview the moves. This method returns immediately.
-     * @param weight the new weight; greater than 0 and at most 1000 (members have weight
-     * 1 unless {@code processhub.cluster.weight} is set)
+     * Change this member's share of the children until its hub stops.
+     * @param weight the new weight; greater than 0 and at most 1000
      * @throws IllegalArgumentException if the weight is out of range
      * @throws HubNotRunningException if the hub is not running on this member
      */
@@ -68,12 +54,7 @@ public interface HubClusterOperations {
 
     /**
      * Pause the automatic moves of children on all members until {@link #resumeMoves()}
-     * is called, for example during an incident or a rolling restart. The children of
-     * members that leave or are lost still go to other members, and {@link #move} still
-     * works.
-     * <p>
-     * The pause also applies to members that join later, as long as at least one member
-     * that knows of it remains. This method returns immediately.
+     * is called. The children of members that leave or are lost still move.
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
@@ -87,50 +68,36 @@ public interface HubClusterOperations {
     void resumeMoves();
 
     /**
-     * Move every child to the owner that the distribution strategy selects, on all
-     * members that are visible to this member. This undoes manual moves, unless the
-     * strategy leaves running children where they are. This method returns immediately.
+     * Move every child to the owner that the distribution strategy selects.
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
     void rebalance();
 
     /**
-     * Stop the hub on this member, as an application shutdown does. Within {@code
-     * processhub.shutdown-timeout}, the member hands over its children, or ends them if
-     * there is no other member. It then leaves the hub. The application and its other
-     * hubs keep running.
+     * Hand over this member's children and stop its hub, as an application shutdown does.
+     * The application keeps running.
      * @return a future that completes when the hub has stopped, or immediately if it is
      * not running
      */
     CompletableFuture<Void> stopHub();
 
     /**
-     * Start the hub on this member again after {@link #stopHub()}. The member joins as a
-     * new member with a new boot ID. It receives its share of the children, children that
-     * are not running anywhere resume, and the children in the configuration are started
-     * unless they already exist.
-     * @return a future that completes when the hub is running, or immediately if it
-     * already is; it fails with an {@link IllegalStateException} if the cluster is
-     * permanently lost, or if a child from the previous run has not ended
+     * Start the hub again after {@link #stopHub()}, as a new member.
+     * @return a future that completes when the hub is running; it fails with an
+     * {@link IllegalStateException} if the cluster is permanently lost, or if a child
+     * from the previous run has not ended
      */
     CompletableFuture<Void> startHub();
 
-    /**
-     * Return the members of the hub that are visible to this member, including itself.
-     * @return the members, oldest first
-     */
+    /** Return the members that this member can see, including itself, oldest first. */
     List<Member> members();
 
-    /**
-     * Return this member.
-     * @return the local member
-     */
+    /** Return this member. */
     Member localMember();
 
     /**
-     * Determine which children would move if the given change were the only change to the
-     * hub. This method changes nothing.
+     * Determine which children a change would move, without applying it.
      * @param change the hypothetical change
      * @return the resulting moves
      * @throws IllegalArgumentException if the change cannot be applied to the current
@@ -138,43 +105,27 @@ public interface HubClusterOperations {
      */
     Plan plan(Change change);
 
-    /**
-     * Return whether the hub is running on this member.
-     * @return {@code true} if the hub is running
-     */
+    /** Return whether the hub is running on this member. */
     boolean isAlive();
 
-    /**
-     * Return how many voters form a quorum, and whether this member has one.
-     * @return the current quorum status
-     */
+    /** Return how many voters form a quorum, and whether this member has one. */
     Quorum quorum();
 
-    /**
-     * Return whether this member may not run children because it has no quorum. Lookups
-     * still work in that case, but their results may be out of date.
-     * @return {@code true} if this member has no quorum
-     */
+    /** Return whether this member has no quorum, and therefore may not run children. */
     default boolean isPartitioned() {
         return !quorum().held();
     }
 
     /**
      * Return whether this member is moving or taking over children because members have
-     * joined or left. This state lasts for at most 60 seconds. Despite the name, starts
-     * and stops do not have to wait: each child's owner decides, and claims prevent a
-     * child from running twice.
-     * @return {@code true} during a redistribution
+     * joined or left. Starts and stops do not have to wait for that.
      */
     boolean isLocked();
 
     /**
-     * Declare the size of the cluster after members have been permanently lost. All
-     * members that are visible to this member adopt the new size.
-     * <p>
-     * <b>Make sure that the missing members are really down.</b> If they are only
-     * disconnected, both sides of the partition may run the same children.
-     * @param members the new number of members, at least 1
+     * Declare the size of the cluster after members have been permanently lost. <b>If the
+     * missing members are only disconnected, both sides may run the same children.</b>
+     * @param members the new number of members
      * @throws IllegalArgumentException if {@code members} is less than 1
      * @throws HubNotRunningException if the hub is not running on this member
      */

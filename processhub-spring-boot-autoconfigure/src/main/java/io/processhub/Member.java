@@ -6,28 +6,24 @@ import java.util.Set;
 import io.processhub.internal.Values;
 
 /**
- * An application instance that runs the hub, as the other members see it.
+ * An application instance that runs the hub. See {@code docs/reference/members.md}.
  *
  * @param id the member's boot ID
- * @param node the ID of the cluster node to which messages for the member are sent; it
- * may change when the cluster merges after a network partition
- * @param name the address that the member listens on, as {@code host:port}; it usually
- * stays the same after a restart
- * @param weight the member's share of the children relative to the other members; greater
- * than 0 and at most 1000
+ * @param node the ID of the member's cluster node, which may change after a network
+ * partition
+ * @param name the address that the member listens on, as {@code host:port}
+ * @param weight the member's relative share of the children; greater than 0 and at most
+ * 1000
  * @param labels the member's labels, such as {@code zone=a}
  * @param status whether the member accepts children
  * @param application the application that the member runs
- * @param place the key that distribution strategies use to place children on the member:
- * its name or, after a rolling upgrade, the place of the member that it replaced
+ * @param place the key by which distribution strategies place children: the member's
+ * name, or the place of the member that it replaced in an upgrade
  */
 public record Member(MemberId id, String node, String name, double weight, Map<String, String> labels, Status status,
         Application application, String place) {
 
-    /**
-     * The label that holds {@code processhub.cluster.member-name}, by which the other
-     * members recognize a member that rejoins with a different address.
-     */
+    /** The label that holds {@code processhub.cluster.member-name}. */
     public static final String NAME_LABEL = "member-name";
 
     /** Indicates whether a member accepts children. */
@@ -42,11 +38,7 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
         /** The member keeps its children but accepts no new ones. */
         CORDONED,
 
-        /**
-         * The member has yet to show that it can do the work of the others. It borrows a
-         * few children, and receives others only if no member that is {@link #UP} can run
-         * them.
-         */
+        /** The member is new, and borrows a few children to show that it can run them. */
         UNPROVEN
 
     }
@@ -75,11 +67,7 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
             sources = Values.sorted(sources);
         }
 
-        /**
-         * Return a copy of this application with the given start time.
-         * @param since the start time, in milliseconds since 1970-01-01T00:00:00Z
-         * @return the modified copy, or this instance if it equals {@link #UNKNOWN}
-         */
+        /** Return a copy with the given start time, unless this is {@link #UNKNOWN}. */
         public Application since(long since) {
             return equals(UNKNOWN) ? this
                     : new Application(this.name, this.version, this.types, this.sources, this.children, since);
@@ -87,9 +75,7 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
 
         /**
          * Return whether the given application has the same name, version and configured
-         * children as this one.
-         * @param other the application to compare with
-         * @return {@code true} if all three are equal
+         * children.
          */
         public boolean isSameAs(Application other) {
             return this.name.equals(other.name) && this.version.equals(other.version)
@@ -97,11 +83,8 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
         }
 
         /**
-         * Return whether the given application is a different version of this application
-         * that was deployed later.
-         * @param other the application to compare with
-         * @return {@code true} if it supersedes this one; {@code false} otherwise, or if
-         * either has no version
+         * Return whether the given application is a different version of this one that
+         * was deployed later. The result is {@code false} if either has no version.
          */
         public boolean isOutdatedBy(Application other) {
             return this.since < other.since && !this.version.isEmpty() && !other.version.isEmpty()
@@ -120,21 +103,12 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
         place = place.isEmpty() ? name : place;
     }
 
-    /**
-     * Create a member that accepts children and has weight 1 and no labels.
-     * @param id the member's boot ID
-     * @param node the ID of the member's cluster node
-     * @param name the address that the member listens on
-     */
+    /** Create a member that accepts children and has weight 1 and no labels. */
     public Member(MemberId id, String node, String name) {
         this(id, node, name, 1, Map.of(), Status.UP, Application.UNKNOWN, name);
     }
 
-    /**
-     * Return a copy of this member with the given status.
-     * @param status the new status
-     * @return the modified copy
-     */
+    /** Return a copy of this member with the given status. */
     public Member withStatus(Status status) {
         return new Member(this.id, this.node, this.name, this.weight, this.labels, status, this.application,
                 this.place);
@@ -142,8 +116,6 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
 
     /**
      * Return a copy of this member with the given weight.
-     * @param weight the new weight; greater than 0 and at most 1000
-     * @return the modified copy
      * @throws IllegalArgumentException if the weight is out of range
      */
     public Member withWeight(double weight) {
@@ -151,65 +123,41 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
                 this.place);
     }
 
-    /**
-     * Return a copy of this member with the given cluster node.
-     * @param node the ID of the cluster node
-     * @return the modified copy
-     */
+    /** Return a copy of this member with the given cluster node. */
     public Member withNode(String node) {
         return new Member(this.id, node, this.name, this.weight, this.labels, this.status, this.application,
                 this.place);
     }
 
-    /**
-     * Return a copy of this member with the given application.
-     * @param application the application that the member runs
-     * @return the modified copy
-     */
+    /** Return a copy of this member with the given application. */
     public Member withApplication(Application application) {
         return new Member(this.id, this.node, this.name, this.weight, this.labels, this.status, application,
                 this.place);
     }
 
-    /**
-     * Return a copy of this member with the given place.
-     * @param place the new placement key
-     * @return the modified copy
-     */
+    /** Return a copy of this member with the given place. */
     public Member withPlace(String place) {
         return new Member(this.id, this.node, this.name, this.weight, this.labels, this.status, this.application,
                 place);
     }
 
-    /**
-     * Return whether this member accepts children.
-     * @return {@code true} if the status is {@link Status#UP}
-     */
+    /** Return whether the status is {@link Status#UP}. */
     public boolean isUp() {
         return this.status == Status.UP;
     }
 
-    /**
-     * Return whether this member has yet to show that it works.
-     * @return {@code true} if the status is {@link Status#UNPROVEN}
-     */
+    /** Return whether the status is {@link Status#UNPROVEN}. */
     public boolean isUnproven() {
         return this.status == Status.UNPROVEN;
     }
 
-    /**
-     * Return whether this member is handing over its children in order to leave the hub.
-     * @return {@code true} if the status is {@link Status#DRAINING}
-     */
+    /** Return whether the status is {@link Status#DRAINING}. */
     public boolean isLeaving() {
         return this.status == Status.DRAINING;
     }
 
     /**
-     * Return whether this member has the given child type.
-     * @param type the child type
-     * @return {@code true} if the member has reported the type, or has not reported its
-     * types at all
+     * Return whether this member has the given child type, or has not reported any types.
      */
     public boolean knows(String type) {
         // A range of entities needs the type of those entities.
@@ -217,11 +165,7 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
         return this.application.types().isEmpty() || this.application.types().contains(needed);
     }
 
-    /**
-     * Return whether this member has the type and the labels that a child requires.
-     * @param spec the child's spec
-     * @return {@code true} if this member can run the child
-     */
+    /** Return whether this member has the type and the labels that a child requires. */
     public boolean canRun(ChildSpec spec) {
         return knows(spec.type()) && spec.placement().admits(this);
     }

@@ -9,12 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when this member cannot reach enough other members to form a quorum. The member
- * can then neither call, start nor stop children, and its view of them may be out of
- * date.
- * <p>
- * An operation that is already in progress reports a lost quorum with its own exception.
- * Use {@link #isCauseOf} to recognize all of these cases.
+ * Thrown when this member has no quorum, and can therefore neither call, start nor stop
+ * children. An operation that is already in progress reports a lost quorum with its own
+ * exception, which {@link #isCauseOf} recognizes.
  */
 public final class NoQuorumException extends ProcessHubException {
 
@@ -37,14 +34,10 @@ public final class NoQuorumException extends ProcessHubException {
     }
 
     /**
-     * Return whether an operation failed because the quorum was lost. That is the case if
-     * the failure or one of its causes is a {@code NoQuorumException}, a
-     * {@link ChildCallException} with the reason {@code NO_QUORUM} or from a child that
-     * threw a {@code NoQuorumException}, or a failed start, stop or update with a
-     * {@link ChildError.NoQuorum}. A call that had already been sent is not included: its
-     * outcome is unknown, and it fails with {@code TIMED_OUT} or {@code MEMBER_GONE}.
+     * Return whether an operation failed because the quorum was lost. That excludes a
+     * call that had already been sent, whose outcome is unknown. {@code
+     * docs/reference/partition-tolerance.md} lists the cases.
      * @param failure any exception, including the wrappers that futures throw
-     * @return {@code true} if the failure was caused by a missing quorum
      */
     public static boolean isCauseOf(@Nullable Throwable failure) {
         Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -73,7 +66,6 @@ public final class NoQuorumException extends ProcessHubException {
     /**
      * Return the member's quorum status at the time of the failure. The status is not
      * retained when this exception is serialized.
-     * @return the quorum status
      */
     public Quorum quorum() {
         return this.quorum;

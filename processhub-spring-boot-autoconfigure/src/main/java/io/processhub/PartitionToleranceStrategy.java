@@ -4,23 +4,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Strategy that determines how many members must be connected to each other for children
- * to run. The hub guarantees that a member runs a child only while that many members have
- * recently confirmed that no other member runs it. Implementations must be thread-safe
- * and must not block.
- * <p>
- * A quorum of half the members or fewer would allow two sides of a network partition to
- * run the same children. The hub therefore limits the number of voters to {@code 2 *
- * quorum - 1}.
+ * Strategy that determines how many members must be connected for children to run.
+ * Implementations must be thread-safe and must not block. {@code
+ * docs/reference/custom-strategies.md} has an example and the exact rules.
  */
 public interface PartitionToleranceStrategy {
 
     /**
      * Return the number of members that form a quorum.
-     * <p>
-     * If this method throws an exception, the hub requires the votes of all voters.
-     * @param members the cluster size, at least 1; it includes members that were lost
-     * without a graceful shutdown and still count according to {@link #memory()}
+     * @param members the cluster size, at least 1, including the lost members that still
+     * count according to {@link #memory()}
      * @return the quorum size, or 0 to let every side of a partition keep running
      */
     int quorum(int members);
@@ -36,10 +29,8 @@ public interface PartitionToleranceStrategy {
     }
 
     /**
-     * Return whether start requests are rejected until this member has had a quorum for
-     * the first time.
-     * @return {@code true} to reject them, {@code false} (the default) to let them wait
-     * for the quorum
+     * Return whether starts are rejected until this member has had its first quorum. By
+     * default, they wait for it.
      */
     default boolean startupConfirm() {
         return false;

@@ -4,31 +4,22 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Strategy that determines how registry changes reach the views of the other members.
- * With any strategy, a delayed record never replaces a newer one, and members detect
- * missed changes by periodically comparing their views. Implementations must be
- * thread-safe and must not block.
+ * Strategy that determines how registry changes reach the other members. Implementations
+ * must be thread-safe and must not block. {@code docs/reference/custom-strategies.md} has
+ * an example and the exact rules.
  */
 public interface SynchronizationStrategy {
 
     /**
-     * Select the members to send changes to. This member sends its own changes
-     * immediately, and forwards received changes in each of its {@link #rounds}. A member
-     * that holds a claim for a child always receives that child's changes immediately.
-     * <p>
-     * If this method throws an exception, the change is sent to all members.
+     * Select the members to send changes to.
      * @param others all other members, oldest first
-     * @param seed a seed for random selection, which differs between calls and between
-     * members; the same seed must produce the same selection
+     * @param seed a seed for random selection; the same seed must produce the same
+     * selection
      * @return the recipients
      */
     List<Member> recipients(List<Member> others, long seed);
 
-    /**
-     * Return the time between comparisons of this member's view with those of other
-     * members, which detect missed changes.
-     * @return the comparison interval
-     */
+    /** Return how often members compare their registries to detect missed changes. */
     Duration syncInterval();
 
     /**
@@ -50,10 +41,8 @@ public interface SynchronizationStrategy {
     }
 
     /**
-     * Return whether a joining member with an empty view receives a full copy of the
-     * registry at its first comparison. Otherwise, it receives the remaining differences
-     * at a later comparison.
-     * @return {@code true} (the default) to send a full copy
+     * Return whether a joining member receives a full copy of the registry at its first
+     * comparison. The default is {@code true}.
      */
     default boolean fillsNewcomers() {
         return true;

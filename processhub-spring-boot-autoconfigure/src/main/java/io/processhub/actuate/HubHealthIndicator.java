@@ -31,25 +31,14 @@ import org.springframework.context.Lifecycle;
  * {@link HealthIndicator} for a hub on this member. The status is:
  * <ul>
  * <li>{@code UP} while this member may run children.</li>
- * <li>{@code OUT_OF_SERVICE} while this member has no quorum, has not proved itself (see
- * below), its TLS settings keep it out of the cluster, or the hub is not running.</li>
+ * <li>{@code OUT_OF_SERVICE} while this member has no quorum, is
+ * {@linkplain Member.Status#UNPROVEN unproven}, is kept out of the cluster by its TLS
+ * settings, or the hub is not running.</li>
  * <li>{@code DOWN} if the hub has lost its cluster while the application is still
  * running. The application must then be restarted.</li>
  * </ul>
  * <p>
- * In the readiness group, a joining member is out of service while it is
- * {@linkplain Member.Status#UNPROVEN unproven}. Outside that group, it is out of service
- * while {@code failing-share} of a type's active replicas here are parked or keep
- * failing, if the type was working elsewhere and has never worked here.
- * <p>
- * Under the {@code database} strategy, a member is also {@code OUT_OF_SERVICE} if it has
- * neither received the votes of all voters nor committed to the database for half of
- * {@code processhub.cluster.silence-timeout}. If a voter's connections have closed, that
- * time is half a lease duration.
- * <p>
- * Check the detail {@code tlsMismatches} on the member that is not ready. Of the running
- * members, only the oldest searches for peers, and a waiting member may not respond to
- * it.
+ * {@code docs/reference/actuator.md#health} has the exact rules and lists the details.
  */
 public final class HubHealthIndicator implements HealthIndicator {
 

@@ -42,100 +42,15 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.util.MimeTypeUtils;
 
 /**
- * Actuator endpoint that shows which children run where and why. If its access is
- * unrestricted, it also accepts operator actions.
+ * Actuator endpoint that shows which children run where and why, and serves the
+ * dashboard. If its access is unrestricted, it also accepts operator actions.
  * <p>
- * Read operations use this member's view of the cluster, and long lists are paged. The
- * {@code start}, {@code stop}, {@code pause}, {@code resume} and {@code move} actions
- * block until they complete or time out.
+ * Read operations use this member's view of the cluster, and long lists are paged.
+ * Arguments, states and errors are hidden unless {@code
+ * management.endpoint.processhub.show-values} permits them.
  * <p>
- * For active entities and recent failures, a member also queries the other members.
- * <p>
- * The responses have the following content:
- * <ul>
- * <li>A hub's overview has its members, the number of children in total and by state
- * ({@code states}), the quorum, the strategies and the expected failover time. Under the
- * {@code load-balancer} strategy, {@code members} includes each member's load.</li>
- * <li>In {@code child}, the owners are the members selected to run the child. The
- * replicas are its running copies, each with its state, epoch, restarts and last error.
- * The child's state is {@code PAUSED}, {@code PENDING} or that of its active replica. A
- * paused child has replicas only until they have ended.</li>
- * <li>A stored entity that is not active is {@code PASSIVATED}. Stopping, restarting or
- * moving it returns 409.</li>
- * <li>A child that ended recently returns 404 with the field {@code ended}. An ending has
- * {@code id}, {@code type}, {@code outcome}, {@code error}, {@code by}, {@code at} and
- * {@code member}. If the hub is not running here, an unknown child returns 503.</li>
- * <li>Each of the {@code moves} has the child, both members, the time at which this
- * member learned of it, the reason ({@code TAKEOVER}, {@code DRAIN} or {@code PLAN}), the
- * replica's {@code role}, and whether a standby became active. The new member also
- * reports how long the start took.</li>
- * <li>An {@code entity} has its state ({@code json}), whether that can be shown
- * ({@code status}), its size ({@code bytes}), {@code revision} and {@code version} (1 by
- * default). It also has {@code active}, {@code alarm}, {@code writtenAt} if that is
- * known, {@code lastError}, which remains after a repair, and {@code unreadable}, the
- * reason why this member cannot read the state. Lists omit {@code json} and
- * {@code revision}.</li>
- * <li>Each of the {@code messages} has its receiver, method, arguments, failed attempts
- * and last error.</li>
- * <li>A {@code plan} also has the number of children that would be {@code stopping}, and
- * whether the {@code quorum} would be {@code KEPT} or {@code LOST}. On a member that only
- * calls, that is {@code UNKNOWN}.</li>
- * <li>{@code pause} and {@code resume} return the selected {@code ids} and how many of
- * them {@code changed}, or 404 if no child matches. A dry run returns only that number.
- * If only some children fail, the others stay changed, and the request can be
- * repeated.</li>
- * </ul>
- * <p>
- * A member retains the recent failures of up to 5,000 children, and they are lost with
- * that member. A page of {@code messages} searches about 10,000 messages, so it can be
- * empty although {@code next} leads to further ones. A schedule that does not respond
- * within 2 seconds is shown as unavailable. {@code erase} returns 400 for an {@code id}
- * or {@code prefix} that begins with <code>&#64;entity/</code>, and its audit event
- * contains the counts and {@code dryRun}. An erasure continues if its request is
- * disconnected, and the dashboard of that member shows its result for ten minutes.
- * <p>
- * The row of a discarded pending message remains, without its arguments, for
- * {@code processhub.durability.key-retention} or until it is erased.
- * {@code retry-dead-letters}, {@code discard-dead-letters} and {@code discard-messages}
- * return the {@code count}, and {@code "more": true} if they stopped after about 100,000
- * messages. A {@code discard-messages} request is logged once.
- * <p>
- * If moves are paused on one side of a partition and resumed on the other, the later
- * request wins, according to the members' clocks.
- * <p>
- * The actions on children and members are also methods of {@code ProcessHubOperations},
- * where an action on a member always applies to the local one. To receive the audit
- * events, listen for {@code AuditApplicationEvent}, because Spring Boot's own audit event
- * store requires Spring Security.
- *
- * <h2>Hidden and masked values</h2>
- * <p>
- * {@code SanitizingFunction} beans receive keys such as {@code args.password},
- * {@code state.token} and {@code progress}. A message's plain argument has the key
- * {@code args}.
- * <p>
- * The error of a child, message or stored entity can quote its values, so it is hidden if
- * any of those values is hidden or masked. The error can also quote other data. To hide
- * it always, mask the key {@code error}. A message's {@code errorSummary}, and the class
- * of a child's exception, are always shown. Where the values are not at hand, as for a
- * child that has ended, any {@code SanitizingFunction} hides the exception's message.
- * <p>
- * The endpoint shows the stored state, which can be older than the one in memory. It does
- * so only if the state is JSON of at most 256 KB.
- *
- * <h2>The dashboard</h2>
- * <p>
- * The dashboard uses the endpoint's port and path, and works behind a proxy's prefix. If
- * a hub is named {@code dashboard}, the last segment of the page's path is
- * <code>&#64;dashboard</code> instead.
- * <p>
- * The page polls its member every 2 seconds. If the member is drained or does not respond
- * within 5 seconds, the page grays out and disables its actions. The top bar selects the
- * hub, and a search for children can be shared by its URL. An entity's page shows the
- * last move of its range, which may have happened before the entity was created.
- * <p>
- * When the operator confirms an action, the page determines its outcome again. It asks
- * again if the kind of outcome has changed, or if a count has changed by over a tenth.
+ * {@code docs/reference/actuator.md} lists the routes, their parameters and their
+ * responses.
  */
 @WebEndpoint(id = "processhub", defaultAccess = Access.READ_ONLY)
 public final class ProcessHubEndpoint {
@@ -292,52 +207,32 @@ public final class ProcessHubEndpoint {
 
     /**
      * Perform an operator action and publish an audit event for it. Each action accepts
-     * only the parameters listed for it.
+     * only some of the parameters, which {@code
+     * docs/reference/actuator.md#operator-actions} lists.
      * @param context the security context, which identifies the operator
      * @param hub the ID of the hub
-     * @param operation one of {@code start}, {@code stop}, {@code pause}, {@code resume},
-     * {@code restart}, {@code restart-parked}, {@code move}, {@code cordon},
-     * {@code uncordon}, {@code weight}, {@code drain}, {@code
-     * pause-moves}, {@code resume-moves}, {@code rebalance}, {@code trigger},
-     * {@code retry-message}, {@code discard-message}, {@code retry-dead-letters},
-     * {@code discard-dead-letters}, {@code discard-messages}, {@code pause-messages},
-     * {@code resume-messages}, {@code replace-state}, {@code delete-entity},
-     * {@code erase} and {@code reset-cluster-size}
-     * @param id the ID of the child ({@code start}, {@code stop}, {@code pause},
-     * {@code resume}, {@code restart}, {@code
-     * move}), of the message or entity, or the name of the schedule ({@code trigger})
-     * @param member the boot ID or address of the destination ({@code move}), or of the
-     * affected member, which defaults to this member ({@code cordon}, {@code uncordon},
-     * {@code weight}, {@code drain})
-     * @param members the new cluster size ({@code reset-cluster-size})
-     * @param weight the member's new weight ({@code weight})
-     * @param force {@code true} to allow a size greater than the number of visible
-     * members ({@code reset-cluster-size})
-     * @param type the child type ({@code replace-state}, {@code delete-entity},
-     * {@code start}, {@code pause}, {@code resume}, {@code restart-parked}, and the
-     * actions that take a {@code group})
-     * @param args the child's arguments as JSON ({@code start})
-     * @param tags the child's tags, separated by commas ({@code start})
-     * @param tag the tag of the affected children ({@code pause}, {@code resume},
-     * {@code restart-parked})
-     * @param slot the slot of a pending named message ({@code discard-message})
-     * @param revision the revision of the state to replace ({@code replace-state})
-     * @param json the new state ({@code replace-state})
-     * @param search words that the receiver, method or error must contain
-     * ({@code retry-dead-letters}, {@code discard-dead-letters},
-     * {@code discard-messages})
-     * @param limit the name of a limit of messages (the actions that take a
-     * {@code group})
-     * @param group the group of messages ({@code pause-messages},
-     * {@code resume-messages}, {@code discard-messages})
-     * @param duration how long the pause lasts, such as {@code 30m}
-     * ({@code pause-messages})
-     * @param prefix the beginning of the entities' IDs ({@code erase}, which also takes
-     * {@code type}, {@code id} and {@code group})
+     * @param operation the action, such as {@code start}, {@code move} or {@code drain}
+     * @param id the ID of a child, message or entity, or the name of a schedule
+     * @param member the boot ID or address of the destination of a move, or of the
+     * affected member, which defaults to this member
+     * @param members the new cluster size
+     * @param weight the member's new weight
+     * @param force {@code true} to allow a cluster size greater than the number of
+     * visible members
+     * @param type the child type
+     * @param args the child's arguments as JSON
+     * @param tags the tags of a new child, separated by commas
+     * @param tag the tag of the affected children
+     * @param slot the slot of a pending named message
+     * @param revision the revision of the state to replace
+     * @param json the new state
+     * @param search words that a message's receiver, method or error must contain
+     * @param limit the name of a limit of messages
+     * @param group the group of messages
+     * @param duration how long a pause of messages lasts, such as {@code 30m}
+     * @param prefix the beginning of the IDs of the entities to erase
      * @param interrupt {@code true} to interrupt the methods of running messages
-     * ({@code discard-message}, {@code discard-messages})
-     * @param dryRun {@code true} to only count the selected data ({@code erase},
-     * {@code pause}, {@code resume})
+     * @param dryRun {@code true} to only count the selected children or data
      * @return the result with status 200 if the action has completed or 202 if it has
      * only been accepted, or a problem that explains why it was rejected
      */

@@ -28,24 +28,8 @@ import org.springframework.core.env.Environment;
 /**
  * Auto-configuration that lets members discover each other through Spring Cloud's
  * {@link DiscoveryClient}, and publishes this member's address in the service registry.
- * <p>
- * An instance of the service is a member if its metadata contains
- * {@code processhub.hazelcast.port}. The key {@code processhub.hazelcast.host} defaults
- * to the instance's host. Prefer an IP address, because the load balancer would have to
- * resolve a name. Consul does not allow dots in keys, so the hub writes
- * {@code processhub-hazelcast-port} and {@code processhub-hazelcast-host} there. It
- * recognizes these keys in any registry.
- * <p>
- * The hub adds both keys to the {@code Registration} before it is sent, and to the copy
- * that Eureka's client has made. A registration that has no metadata until it is sent, as
- * with ZooKeeper, is sent again. The hub does not overwrite keys that the application has
- * set. If it cannot add the port, startup fails, unless members are discovered in another
- * way.
- * <p>
- * The discovery client is queried whenever Hazelcast searches for members, which is every
- * few seconds. If the registry does not respond, the hub logs this once and uses the last
- * known addresses. The {@code auto} join mode selects the discovery client if it lists
- * instances with member metadata, or if the application registers itself.
+ * An instance of the service is a member if its metadata contains {@code
+ * processhub.hazelcast.port}. See {@code docs/guides/spring-cloud.md}.
  */
 @AutoConfiguration(afterName = { "io.processhub.autoconfigure.ProcessHubAutoConfiguration",
         "org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClientAutoConfiguration",

@@ -17,20 +17,11 @@ import io.processhub.internal.distribution.ReplicaNumbers;
 
 /**
  * {@link DistributionStrategy} that uses consistent hashing with bounded loads. A child
- * belongs to the next members clockwise on the ring that have spare capacity. No member
- * owns more than {@code (1 + epsilon)} times its share of all children, rounded to a
- * whole number.
+ * belongs to the next members clockwise on the ring that have spare capacity, and stays
+ * on its member while that member is within the bound.
  * <p>
- * A child stays on its current member while that member is within the bound. When a
- * member joins, only the children that exceed the new bound move, and they move to that
- * member. When a member leaves, only its own children move. The same bound applies to the
- * active replicas of children with standbys, as far as their owners allow.
- * <p>
- * Each member assigns all children from its own copy of the registry, and reuses that
- * assignment for a moment. Until all members know about a new child, they may therefore
- * exceed the bound or move children unnecessarily. This is corrected after
- * {@code sync-interval} at the latest. A member also exceeds the bound if labels or the
- * number of replicas leave too few eligible members with capacity.
+ * No member owns more than {@code (1 + epsilon)} times its share of all children, with
+ * the exceptions in {@code docs/reference/distribution.md#bounded-load}.
  */
 public final class BoundedLoad implements DistributionStrategy {
 

@@ -18,15 +18,10 @@ import io.processhub.Member;
 import io.processhub.internal.distribution.TextHash;
 
 /**
- * {@link DistributionStrategy} that assigns new children to members in proportion to
- * {@code max(0.1, 1 - load)} times the member's weight. A running child stays on its
- * member. When a member leaves, its children are distributed like new ones. A join moves
- * no children unless {@code rebalanceOnJoin} is set.
- * <p>
- * Members are selected by weighted rendezvous hashing of the child and the member, with
- * loads rounded to tenths. Members that know the same loads therefore select the same
- * member for a child, without needing a leader. Members whose loads differ by a tenth
- * disagree on few children.
+ * {@link DistributionStrategy} that assigns more new children to members with a lower
+ * load. A running child stays on its member, so a join moves no children unless {@code
+ * rebalanceOnJoin} is set. {@code docs/reference/distribution.md#load-balancer} explains
+ * how loads are measured and used.
  */
 public final class LoadBalancer implements DistributionStrategy {
 

@@ -43,30 +43,11 @@ import io.processhub.runtime.RegistryStore;
 /**
  * Creates the Hazelcast configuration for a member that ProcessHub starts, or adds the
  * settings that hubs need to an application's configuration.
- *
- * <h2>Using your own configuration or instance</h2>
  * <p>
- * If the application defines a Hazelcast {@code Config} or member:
- * <ul>
- * <li>Give member traffic its own port with {@code
- * config.getAdvancedNetworkConfig().setEnabled(true).setMemberEndpointConfig(...)}.
- * Otherwise, one frozen or unreachable member can block the heartbeats between the
- * others, in Hazelcast 5.7.0.</li>
- * <li>If you create the instance, call {@code HazelcastConfigs.protect(config, hubId,
- * quorum)} with the {@code MapQuorum} bean to reject registry writes on a side without a
- * quorum. This protection delays startup by up to one {@code heartbeat-interval}.</li>
- * </ul>
- * <p>
- * If your code creates the Hazelcast instance, the hub cannot connect it to the stores of
- * durable children. Prepare its {@code Config} by calling {@code
- * HazelcastConfigs.store} with the {@code RegistryStore} bean, and again with the {@code
- * DurableStates} bean. With a custom store, define a {@code Config} bean instead.
- * Otherwise, a stopped child that is listed in the configuration can start again once the
- * hub has purged its record.
- * <p>
- * An instance that is a bean writes its last checkpoints after {@code Lifecycle} beans
- * have stopped. None of those beans may therefore cut off the database, as {@code
- * allow-pool-suspension} does with CRaC.
+ * If your code creates the Hazelcast instance, first pass its configuration to
+ * {@link #complete(Config)}, and then to {@link #protect} and the {@code store} methods.
+ * {@code
+ * docs/reference/hazelcast.md} describes these steps.
  */
 public final class HazelcastConfigs {
 

@@ -4,8 +4,8 @@ import io.processhub.PartitionToleranceStrategy;
 
 /**
  * {@link PartitionToleranceStrategy} that requires no quorum. This is the default
- * strategy. During a network partition, every side runs every child. When the partition
- * heals, the duplicate instances are stopped.
+ * strategy of an application without a database. During a network partition, every side
+ * runs every child. When the partition heals, the duplicate instances are stopped.
  */
 public final class Divergence implements PartitionToleranceStrategy {
 

@@ -10,17 +10,9 @@ import io.processhub.internal.Values;
  * {@link PartitionToleranceStrategy} that requires a percentage of the members to be
  * connected. The total includes the current members and those that were lost recently.
  * <p>
- * <strong>Warning:</strong>
- * <ul>
- * <li>At 50 percent or less, both sides of a partition could reach the quorum, so the hub
- * limits the number of voters to {@code 2 * quorum - 1}.</li>
- * <li>A lost member stops counting after the threshold. If a side loses its members one
- * at a time, at intervals longer than the threshold, it retains its quorum down to the
- * last member. The other side may then have a quorum too.</li>
- * <li>Killing many members within the threshold looks like a partition, so drain them
- * instead. If most voters are killed, no children run until they return at their
- * addresses or {@code resetClusterSize} is called, even after the threshold.</li>
- * </ul>
+ * <strong>Warning:</strong> if members are cut off one at a time, at intervals longer
+ * than the threshold, both sides of a partition may have a quorum. See {@code
+ * docs/reference/partition-tolerance.md#dynamic-quorum}.
  *
  * @param percent the percentage of members that must be connected, 1 to 100; above 50,
  * only one side can reach it

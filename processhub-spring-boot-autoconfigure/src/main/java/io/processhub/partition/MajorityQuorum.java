@@ -7,18 +7,9 @@ import io.processhub.internal.Values;
  * {@link PartitionToleranceStrategy} that requires more than half of the cluster size to
  * be connected. The size is either fixed or the highest member count so far.
  * <p>
- * <strong>Warning:</strong>
- * <ul>
- * <li>With an initial size of 1, members that start in isolation each have quorum.
- * Specify the planned cluster size.</li>
- * <li>Without {@code trackMaxSize}, the size must not be less than the number of members.
- * Otherwise both sides of a partition could reach the quorum, so the hub limits the
- * number of voters to {@code 2 * quorum - 1}.</li>
- * <li>With {@code trackMaxSize}, members that have crashed permanently count until others
- * replace them. Call {@code resetClusterSize} to shrink the cluster, but only if the
- * missing members are known to be down. If it is called on one side of a partition, both
- * sides may run children.</li>
- * </ul>
+ * <strong>Warning:</strong> with an initial size of 1, members that start in isolation
+ * each have a quorum, so specify the planned cluster size. See {@code
+ * docs/reference/partition-tolerance.md#majority-quorum}.
  *
  * @param initialClusterSize the minimum cluster size, 1 or more
  * @param trackMaxSize whether the size grows with the number of members

@@ -10,19 +10,11 @@ import io.processhub.internal.Values;
  * {@link PartitionToleranceStrategy} that requires a fixed number of members to be
  * connected, regardless of the cluster size.
  * <p>
- * <strong>Warning:</strong>
- * <ul>
- * <li>With more than {@code 2 * size - 1} members, both sides of a partition could reach
- * the quorum, so the hub limits the number of voters to that figure. Further members run
- * children but add no fault tolerance.</li>
- * <li>If most voters crash at once, no children run until they return at their addresses
- * or {@code resetClusterSize} is called, however many other members remain.</li>
- * <li>With fewer than {@code size} members no children run, even if the other members
- * were stopped deliberately.</li>
- * </ul>
+ * <strong>Warning:</strong> with fewer than {@code size} members no children run, even if
+ * the other members were stopped deliberately. See {@code
+ * docs/reference/partition-tolerance.md#static-quorum}.
  *
- * @param size the number of members that must be connected, 1 or more; with 1, a single
- * member votes and no children run without it
+ * @param size the number of members that must be connected, 1 or more
  * @param startupConfirm whether starts are rejected until the quorum has been reached for
  * the first time; otherwise they wait for it
  */

@@ -14,14 +14,9 @@ import io.processhub.internal.Values;
  * a member forwards new changes to a few randomly selected members. A change reaches all
  * members after O(log n) rounds, and no member sends more than O(log n) copies of it.
  * <p>
- * <strong>Warning:</strong> a lookup may return data that is several rounds old. About
- * one change in a few hundred misses a member, which then receives it when members next
- * compare their copies of the registry.
- * <p>
- * With n members, each sends about {@code ln n + 5} copies of a change. The probability
- * of missing a given member is about {@code exp(-(ln n + 5))}, or 1 in 15,000 for 100
- * members. The path of an update does not matter, because members order the updates to a
- * record by its epoch, its version and whether it was removed.
+ * <strong>Warning:</strong> a lookup may return data that is several rounds old, and a
+ * change can miss a member until members next compare their copies of the registry. See
+ * {@code docs/getting-started/strategies.md#gossip}.
  *
  * @param recipients the number of members to which a change is sent in each round, 1 or
  * more
