@@ -5,24 +5,8 @@ import io.processhub.Role;
 
 /**
  * {@link RedundancyStrategy} that runs several replicas of each child, each on a
- * different member.
- * <p>
- * The following rules also apply to a child with its own number of replicas:
- * <ul>
- * <li>A start completes when all replicas are assigned to members. If it times out, the
- * assigned replicas keep running, and the result names the member that did not
- * respond.</li>
- * <li>An active replica that is moved manually stays active. Otherwise, the active role
- * follows the first of the child's owners.</li>
- * <li>An active replica that keeps failing swaps roles with a standby only after its
- * restart delay, so a child that fails everywhere still backs off.</li>
- * <li>A standby that implements {@code Handover} receives the latest checkpoint before
- * its promotion. After a graceful shutdown, it receives the exported state instead.</li>
- * <li>Under a quorum strategy, a quorum must agree before a standby or a new replica
- * becomes the active one. An active-active replica runs as long as its member holds a
- * lease. Under {@code divergence}, each side of a network partition has an active
- * replica.</li>
- * </ul>
+ * different member. {@code docs/reference/replicas.md} has the rules for starts,
+ * promotions and network partitions.
  *
  * @param factor the number of replicas
  * @param model whether all replicas are active or only one
