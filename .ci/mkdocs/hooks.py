@@ -6,7 +6,6 @@ import posixpath
 import re
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 from mkdocs.config.defaults import MkDocsConfig
 from mkdocs.exceptions import PluginError
@@ -18,11 +17,9 @@ PAGE_ENTRY = re.compile(r"^- \[(.+?)]\(([^)#]+\.md)\)", re.MULTILINE)
 SOURCE_LINK = re.compile(r"processhub-spring-boot-autoconfigure/src/main/java/([\w/]+)\.java\)")
 CLASS_DESCRIPTION = re.compile(r'<section class="class-description".*?</section>', re.DOTALL)
 MEMBER = re.compile(r'<section class="detail" id="([^"]+)">\s*<h3>(.*?)</h3>(.*?)</section>', re.DOTALL)
-HEADING = re.compile(r'<h2 id="([^"]+)">(.*?)</h2>', re.DOTALL)
 TAG = re.compile(r"</?(\w+)[^>]*>")
 INLINE_TAGS = {"a", "b", "code", "em", "i", "span", "strong"}
-# The weights in the ranking, where the manual has 1. A class whose comment has sections is a reference page in its own right.
-LONG_COMMENT_BOOST = 2
+# The weight of the Javadoc in the ranking of search results. The manual has the weight 1.
 JAVADOC_BOOST = 0.2
 
 
@@ -60,18 +57,14 @@ def on_post_build(config: MkDocsConfig) -> None:
     file.write_text(json.dumps(index, separators=(",", ":")), encoding="utf-8")
 
 
-def search_entries(site: Path, page: Path) -> Iterator[dict[str, Any]]:
-    """Yield an entry for a class, for each section of its comment, and for each member that has a comment."""
+def search_entries(site: Path, page: Path) -> Iterator[dict[str, str]]:
+    """Yield an entry for a class, and for each member that has a comment."""
     content = page.read_text(encoding="utf-8")
     description = CLASS_DESCRIPTION.search(content)
     if not description:    # a list of a class's uses
         return
     address = page.relative_to(site).as_posix()
-    introduction, *sections = HEADING.split(comment(description.group()))
-    boost = LONG_COMMENT_BOOST if sections else JAVADOC_BOOST
-    yield {"location": address, "title": f"{page.stem} (Javadoc)", "text": plain_text(introduction), "boost": boost}
-    for anchor, title, text in zip(sections[::3], sections[1::3], sections[2::3]):
-        yield {"location": f"{address}#{anchor}", "title": plain_text(title), "text": plain_text(text)}
+    yield {"location": address, "title": f"{page.stem} (Javadoc)", "text": plain_text(comment(description.group()))}
     for anchor, name, detail in MEMBER.findall(content):
         if text := plain_text(comment(detail)):
             yield {"location": f"{address}#{html.unescape(anchor)}", "title": plain_text(name), "text": text}
