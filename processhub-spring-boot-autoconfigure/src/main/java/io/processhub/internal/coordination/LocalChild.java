@@ -92,7 +92,7 @@ final class LocalChild {
     /** Whether its promotion waits for a start permit. */
     private boolean promotionQueued;
 
-    private RoleMoves.@Nullable Candidate candidate;
+    private @Nullable Candidate candidate;
 
     private long supersededBy;
 
@@ -228,11 +228,11 @@ final class LocalChild {
     }
 
     /** Return the standby that should have the role, or null if this replica should. */
-    RoleMoves.@Nullable Candidate candidate() {
+    @Nullable Candidate candidate() {
         return this.candidate;
     }
 
-    void setCandidate(RoleMoves.@Nullable Candidate candidate) {
+    void setCandidate(@Nullable Candidate candidate) {
         this.candidate = candidate;
     }
 

@@ -1,7 +1,6 @@
 package io.processhub.internal.coordination;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
@@ -27,16 +26,6 @@ record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migrati
 
     /** How long a standby must have run without a failure before it receives the role. */
     private static final Duration SETTLING_TIME = Duration.ofSeconds(10);
-
-    /**
-     * The replica on the first owner of a child that is active on this member.
-     *
-     * @param standby its claim, or {@code null} if that member has no healthy standby
-     * @param since when the claim was first seen unchanged
-     */
-    record Candidate(@Nullable Claim standby, Instant since) {
-
-    }
 
     /**
      * Take the next step for a child that stays on this member.
