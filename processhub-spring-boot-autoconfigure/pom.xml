@@ -478,7 +478,7 @@
             <id>default-compile</id>
             <configuration>
               <excludes>
-                <exclude>io/processhub/internal/autoconfigure/OldPlatform.java</exclude>
+                <exclude>io/processhub/internal/spring/autoconfigure/OldPlatform.java</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -493,7 +493,7 @@
               <release>17</release>
               <proc>none</proc>
               <includes>
-                <include>io/processhub/internal/autoconfigure/OldPlatform.java</include>
+                <include>io/processhub/internal/spring/autoconfigure/OldPlatform.java</include>
               </includes>
             </configuration>
           </execution>

@@ -19,8 +19,8 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.lang.ArchRule;
-import io.processhub.internal.runtime.Scheduler;
-import io.processhub.internal.store.jdbc.dialect.Dialect;
+import io.processhub.internal.storage.jdbc.dialect.Dialect;
+import io.processhub.internal.support.thread.Scheduler;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 

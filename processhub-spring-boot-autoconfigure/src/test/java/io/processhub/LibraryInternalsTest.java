@@ -28,9 +28,9 @@ class LibraryInternalsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|',
             textBlock = """
-                    autoconfigure.ClusterReadiness         | org.springframework.boot.SpringApplication | springApplicationArguments
-                    hub.HubLifecycle                       | org.springframework.boot.SpringApplication | springApplicationArguments
-                    store.jdbc.session.UnpooledHikariDataSource | com.zaxxer.hikari.pool.PoolBase            | com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride
+                    spring.autoconfigure.ClusterReadiness  | org.springframework.boot.SpringApplication | springApplicationArguments
+                    member.hub.HubLifecycle                | org.springframework.boot.SpringApplication | springApplicationArguments
+                    storage.jdbc.session.UnpooledHikariDataSource | com.zaxxer.hikari.pool.PoolBase            | com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride
                     hazelcast.tls.TlsContext               | sun.security.validator.ValidatorException  | No trusted certificate
                     """)
     void libraryContainsTheText(String user, String library, String text) throws IOException {

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
+import io.processhub.internal.spring.autoconfigure.properties.ProcessHubProperties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;

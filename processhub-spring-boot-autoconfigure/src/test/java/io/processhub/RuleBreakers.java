@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.Node;
-import io.processhub.coordination.HubSettings;
+import io.processhub.internal.core.settings.HubSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;

@@ -17,9 +17,9 @@ import io.processhub.State;
 import io.processhub.deployed.DeployedInstance.Account;
 import io.processhub.deployed.DeployedInstance.Deposits;
 import io.processhub.deployed.DeployedInstance.WebTier;
+import io.processhub.internal.core.key.EntityRanges;
 import io.processhub.internal.hazelcast.HazelcastMember;
-import io.processhub.internal.hub.LocalHub;
-import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.member.hub.LocalHub;
 import io.processhub.sample.SampleApplication;
 
 import org.springframework.beans.factory.ObjectProvider;

@@ -13,7 +13,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 import io.processhub.support.TestJvm;
 
 import static org.assertj.core.api.Assertions.assertThat;

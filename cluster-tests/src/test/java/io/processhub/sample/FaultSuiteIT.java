@@ -163,7 +163,7 @@ class FaultSuiteIT {
         FaultCluster started = new FaultCluster(Objects.requireNonNull(net), strategy,
                 NoQuorumAssertions.HEALTH_DETAILS, StateCheck.CHECKPOINT_OPTION, StateCheck.LOG_OPTION,
                 "--logging.level.com.hazelcast=info",
-                "--logging.level.io.processhub.internal.child.ChildThreads=debug");
+                "--logging.level.io.processhub.internal.execution.child.ChildThreads=debug");
         cluster = started;
         clusterStrategy = strategy;
         started.start();

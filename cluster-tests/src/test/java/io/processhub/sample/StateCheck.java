@@ -21,7 +21,7 @@ record StateCheck(FaultCluster cluster, Map<String, Target.State> saved, Set<Str
     static final String CHECKPOINT_OPTION = "--sample.checkpoint-interval=1s";
 
     /** Logs every lost state, because the warning is rate-limited. */
-    static final String LOG_OPTION = "--logging.level.io.processhub.internal.state.Checkpoints=debug";
+    static final String LOG_OPTION = "--logging.level.io.processhub.internal.storage.state.Checkpoints=debug";
 
     /** One checkpoint interval, plus a second for the checkpoint to reach its backup. */
     private static final Duration BACKUP_TIME = Duration.ofSeconds(2);

@@ -2,20 +2,20 @@ package io.processhub.actuate;
 
 import java.util.Comparator;
 
-import io.processhub.internal.actuate.AuditTrail;
-import io.processhub.internal.actuate.Dashboard;
-import io.processhub.internal.actuate.DashboardHints;
-import io.processhub.internal.actuate.DashboardLocationLogger;
-import io.processhub.internal.actuate.InvalidJsonExceptionResolver;
-import io.processhub.internal.actuate.MoveJournal;
-import io.processhub.internal.actuate.OperatedHub;
-import io.processhub.internal.actuate.ProcessHubEndpointProperties;
-import io.processhub.internal.actuate.ReactiveDashboardHeaders;
-import io.processhub.internal.actuate.ServletDashboardHeaders;
-import io.processhub.internal.actuate.UnknownParameterAdvisor;
-import io.processhub.internal.hub.HubParts;
-import io.processhub.internal.runtime.TlsStatus;
-import io.processhub.internal.time.MonotonicClock;
+import io.processhub.internal.member.hub.HubParts;
+import io.processhub.internal.spring.actuate.AuditTrail;
+import io.processhub.internal.spring.actuate.Dashboard;
+import io.processhub.internal.spring.actuate.DashboardHints;
+import io.processhub.internal.spring.actuate.DashboardLocationLogger;
+import io.processhub.internal.spring.actuate.InvalidJsonExceptionResolver;
+import io.processhub.internal.spring.actuate.MoveJournal;
+import io.processhub.internal.spring.actuate.OperatedHub;
+import io.processhub.internal.spring.actuate.ProcessHubEndpointProperties;
+import io.processhub.internal.spring.actuate.ReactiveDashboardHeaders;
+import io.processhub.internal.spring.actuate.ServletDashboardHeaders;
+import io.processhub.internal.spring.actuate.UnknownParameterAdvisor;
+import io.processhub.internal.support.health.TlsStatus;
+import io.processhub.internal.support.time.MonotonicClock;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;

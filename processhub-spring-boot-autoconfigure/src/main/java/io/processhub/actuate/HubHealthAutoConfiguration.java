@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.processhub.internal.actuate.HubHealthProperties;
-import io.processhub.internal.hub.HubParts;
-import io.processhub.internal.runtime.TlsStatus;
-import io.processhub.internal.schedule.HubSchedules;
+import io.processhub.internal.member.hub.HubParts;
+import io.processhub.internal.spring.actuate.HubHealthProperties;
+import io.processhub.internal.spring.schedule.HubSchedules;
+import io.processhub.internal.support.health.TlsStatus;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;

@@ -1,7 +1,7 @@
 package io.processhub.actuate;
 
-import io.processhub.internal.actuate.HubInfoContributor;
-import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.member.hub.HubParts;
+import io.processhub.internal.spring.actuate.HubInfoContributor;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.info.ConditionalOnEnabledInfoContributor;

@@ -2,14 +2,14 @@ package io.processhub.actuate;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
-import io.processhub.internal.hub.HubParts;
-import io.processhub.internal.mailbox.ChildObserver;
-import io.processhub.internal.metrics.MeteredHubs;
-import io.processhub.internal.metrics.ObservedChildren;
-import io.processhub.internal.metrics.ScheduleMeters;
-import io.processhub.internal.metrics.TlsMeters;
-import io.processhub.internal.runtime.TlsStatus;
-import io.processhub.internal.schedule.HubSchedules;
+import io.processhub.internal.execution.mailbox.ChildObserver;
+import io.processhub.internal.member.hub.HubParts;
+import io.processhub.internal.spring.metrics.MeteredHubs;
+import io.processhub.internal.spring.metrics.ObservedChildren;
+import io.processhub.internal.spring.metrics.ScheduleMeters;
+import io.processhub.internal.spring.metrics.TlsMeters;
+import io.processhub.internal.spring.schedule.HubSchedules;
+import io.processhub.internal.support.health.TlsStatus;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

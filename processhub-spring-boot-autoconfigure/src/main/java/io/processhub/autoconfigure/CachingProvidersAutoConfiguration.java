@@ -6,7 +6,7 @@ import java.util.ServiceConfigurationError;
 import java.util.stream.Stream;
 
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.internal.autoconfigure.HazelcastConfiguration;
+import io.processhub.internal.spring.autoconfigure.HazelcastConfiguration;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

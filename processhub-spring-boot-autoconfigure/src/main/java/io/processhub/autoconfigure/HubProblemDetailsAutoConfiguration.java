@@ -1,6 +1,6 @@
 package io.processhub.autoconfigure;
 
-import io.processhub.internal.autoconfigure.ProblemDetailsRegistrar;
+import io.processhub.internal.spring.autoconfigure.ProblemDetailsRegistrar;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Import;

@@ -2,8 +2,8 @@ package io.processhub.autoconfigure;
 
 import io.processhub.Hub;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.internal.autoconfigure.HubConfiguration;
-import io.processhub.internal.autoconfigure.OnNamedHubsCondition;
+import io.processhub.internal.spring.autoconfigure.HubConfiguration;
+import io.processhub.internal.spring.autoconfigure.OnNamedHubsCondition;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;

@@ -1,7 +1,7 @@
 package io.processhub.autoconfigure;
 
-import io.processhub.internal.autoconfigure.HubConfiguration;
-import io.processhub.internal.autoconfigure.OnNamedHubsCondition;
+import io.processhub.internal.spring.autoconfigure.HubConfiguration;
+import io.processhub.internal.spring.autoconfigure.OnNamedHubsCondition;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;

@@ -1,7 +1,7 @@
 package io.processhub.cloud;
 
 import io.processhub.Hub;
-import io.processhub.internal.cloud.ChildRoutingConfiguration;
+import io.processhub.internal.spring.cloud.ChildRoutingConfiguration;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

@@ -1,13 +1,13 @@
 package io.processhub.cloud;
 
 import com.netflix.appinfo.ApplicationInfoManager;
-import io.processhub.internal.cloud.DiscoveredMembers;
-import io.processhub.internal.cloud.EurekaMetadataPublisher;
-import io.processhub.internal.cloud.RegistrationMetadataPublisher;
-import io.processhub.internal.cloud.ServiceIds;
-import io.processhub.internal.hub.HubParts;
-import io.processhub.internal.runtime.HostAddress;
-import io.processhub.internal.runtime.MemberDirectory;
+import io.processhub.internal.cluster.discovery.HostAddress;
+import io.processhub.internal.cluster.discovery.MemberDirectory;
+import io.processhub.internal.member.hub.HubParts;
+import io.processhub.internal.spring.cloud.DiscoveredMembers;
+import io.processhub.internal.spring.cloud.EurekaMetadataPublisher;
+import io.processhub.internal.spring.cloud.RegistrationMetadataPublisher;
+import io.processhub.internal.spring.cloud.ServiceIds;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;

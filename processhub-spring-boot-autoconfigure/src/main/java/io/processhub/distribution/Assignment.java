@@ -17,7 +17,7 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.internal.distribution.TextHash;
+import io.processhub.internal.core.distribution.TextHash;
 
 /**
  * Assigns children to members with spare capacity, in three steps:

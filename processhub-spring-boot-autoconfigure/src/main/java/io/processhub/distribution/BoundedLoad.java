@@ -12,8 +12,8 @@ import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.internal.Values;
-import io.processhub.internal.distribution.CachingContext;
-import io.processhub.internal.distribution.ReplicaNumbers;
+import io.processhub.internal.core.distribution.CachingContext;
+import io.processhub.internal.core.distribution.ReplicaNumbers;
 
 /**
  * {@link DistributionStrategy} that uses consistent hashing with bounded loads. A child

@@ -15,7 +15,7 @@ import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.LoadSampling;
 import io.processhub.Member;
-import io.processhub.internal.distribution.TextHash;
+import io.processhub.internal.core.distribution.TextHash;
 
 /**
  * {@link DistributionStrategy} that assigns more new children to members with a lower

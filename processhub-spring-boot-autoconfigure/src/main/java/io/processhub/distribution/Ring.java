@@ -15,7 +15,7 @@ import java.util.stream.LongStream;
 import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.internal.distribution.TextHash;
+import io.processhub.internal.core.distribution.TextHash;
 
 /**
  * An immutable consistent hash ring. A member's points are derived from its

@@ -3,7 +3,7 @@ package io.processhub.migration;
 import java.time.Duration;
 
 import io.processhub.MigrationStrategy;
-import io.processhub.internal.migration.MoveBatches;
+import io.processhub.internal.core.migration.MoveBatches;
 
 /**
  * {@link MigrationStrategy} that stops a child on the old member and then starts it on

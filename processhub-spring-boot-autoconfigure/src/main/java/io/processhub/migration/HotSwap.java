@@ -4,7 +4,7 @@ import java.time.Duration;
 
 import io.processhub.MigrationStrategy;
 import io.processhub.internal.Values;
-import io.processhub.internal.migration.MoveBatches;
+import io.processhub.internal.core.migration.MoveBatches;
 
 /**
  * {@link MigrationStrategy} in which the new owner creates the child's bean before the

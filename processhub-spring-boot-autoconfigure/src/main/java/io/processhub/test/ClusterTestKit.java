@@ -21,18 +21,18 @@ import io.processhub.Member;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.Values;
-import io.processhub.internal.autoconfigure.DerivedDefaults;
-import io.processhub.internal.autoconfigure.DisposableDatabase;
-import io.processhub.internal.autoconfigure.TestRows;
+import io.processhub.internal.core.key.EntityKeys;
+import io.processhub.internal.feature.message.MessageDelivery;
 import io.processhub.internal.hazelcast.HazelcastBackups;
-import io.processhub.internal.hub.LocalHub;
-import io.processhub.internal.logging.LogMuting;
-import io.processhub.internal.message.MessageDelivery;
-import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.store.MessageStore;
-import io.processhub.internal.store.StoredMessage;
-import io.processhub.internal.test.ConcurrentStartup;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.member.hub.LocalHub;
+import io.processhub.internal.spring.autoconfigure.DerivedDefaults;
+import io.processhub.internal.spring.autoconfigure.DisposableDatabase;
+import io.processhub.internal.spring.autoconfigure.TestRows;
+import io.processhub.internal.spring.test.ConcurrentStartup;
+import io.processhub.internal.spring.test.FreePorts;
+import io.processhub.internal.storage.store.MessageStore;
+import io.processhub.internal.storage.store.StoredMessage;
+import io.processhub.internal.support.logging.LogMuting;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
@@ -309,7 +309,7 @@ public final class ClusterTestKit implements AutoCloseable {
      * failure. Synchronized because the log level is global to the JVM.
      */
     private static synchronized void terminate(List<HazelcastInstance> members) {
-        LogMuting.run("io.processhub.internal.hub.HubRun",
+        LogMuting.run("io.processhub.internal.member.hub.HubRun",
                 () -> members.parallelStream().forEach((member) -> member.getLifecycleService().terminate()));
     }
 

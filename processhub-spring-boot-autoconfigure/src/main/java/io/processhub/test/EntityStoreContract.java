@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.core.key.EntityKeys;
 import io.processhub.runtime.EntityStore;
 import io.processhub.runtime.EntityStore.Entry;
 import org.jspecify.annotations.Nullable;

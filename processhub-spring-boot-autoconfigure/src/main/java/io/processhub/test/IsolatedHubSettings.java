@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-import io.processhub.internal.autoconfigure.DerivedDefaults;
-import io.processhub.internal.autoconfigure.DisposableDatabase;
-import io.processhub.internal.autoconfigure.TestRows;
-import io.processhub.internal.autoconfigure.properties.ClusterProperties;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.autoconfigure.DerivedDefaults;
+import io.processhub.internal.spring.autoconfigure.DisposableDatabase;
+import io.processhub.internal.spring.autoconfigure.TestRows;
+import io.processhub.internal.spring.autoconfigure.properties.ClusterProperties;
+import io.processhub.internal.spring.test.FreePorts;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;

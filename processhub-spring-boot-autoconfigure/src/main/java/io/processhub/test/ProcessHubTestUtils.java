@@ -3,8 +3,8 @@ package io.processhub.test;
 import java.time.Duration;
 import java.util.List;
 
-import io.processhub.internal.autoconfigure.HubReset;
-import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.member.hub.HubParts;
+import io.processhub.internal.spring.autoconfigure.HubReset;
 import org.awaitility.Awaitility;
 
 import org.springframework.context.ApplicationContext;

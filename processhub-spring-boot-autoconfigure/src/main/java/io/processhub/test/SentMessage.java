@@ -2,7 +2,7 @@ package io.processhub.test;
 
 import java.time.Instant;
 
-import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.storage.store.StoredMessage;
 
 /**
  * A message that has been committed and has not taken effect.

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.processhub.internal.Values;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.time.Time;
 
 /**
  * A clock that advances only when a test says so. Pass it to {@link ChildTestKit#clock}

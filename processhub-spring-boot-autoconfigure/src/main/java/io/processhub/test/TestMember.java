@@ -8,11 +8,11 @@ import io.processhub.MemberId;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Role;
-import io.processhub.coordination.HubSettings;
-import io.processhub.internal.hub.HubParts;
-import io.processhub.internal.hub.LocalHub;
-import io.processhub.internal.protocol.ProbationStatus;
-import io.processhub.internal.type.ChildTypes;
+import io.processhub.internal.core.settings.HubSettings;
+import io.processhub.internal.core.status.ProbationStatus;
+import io.processhub.internal.execution.type.ChildTypes;
+import io.processhub.internal.member.hub.HubParts;
+import io.processhub.internal.member.hub.LocalHub;
 
 import org.springframework.context.ConfigurableApplicationContext;
 

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 
 import io.processhub.ChildContext;
 import io.processhub.Role;
-import io.processhub.internal.type.ForwardingContext;
+import io.processhub.internal.execution.type.ForwardingContext;
 import org.jspecify.annotations.Nullable;
 
 /**

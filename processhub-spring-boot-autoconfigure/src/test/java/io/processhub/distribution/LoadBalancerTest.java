@@ -8,7 +8,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.LoadSampling;
 import io.processhub.Member;
-import io.processhub.internal.distribution.LoadAverage;
+import io.processhub.internal.core.distribution.LoadAverage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

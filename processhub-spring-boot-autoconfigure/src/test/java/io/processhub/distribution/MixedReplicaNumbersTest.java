@@ -12,7 +12,7 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
-import io.processhub.internal.protocol.ReplicaCounts;
+import io.processhub.internal.core.placement.ReplicaCounts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
+import io.processhub.internal.spring.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;

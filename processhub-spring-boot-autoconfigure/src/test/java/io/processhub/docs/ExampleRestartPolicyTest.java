@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.time.Instant;
 
 import io.processhub.RestartPolicy;
-import io.processhub.internal.autoconfigure.properties.RestartProperties;
-import io.processhub.internal.restart.RestartDecision;
-import io.processhub.internal.restart.RestartHistory;
+import io.processhub.internal.core.restart.RestartDecision;
+import io.processhub.internal.core.restart.RestartHistory;
+import io.processhub.internal.spring.autoconfigure.properties.RestartProperties;
 import io.processhub.restart.ExitReason;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -11,7 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
+import io.processhub.internal.spring.autoconfigure.properties.ProcessHubProperties;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.context.properties.bind.BindHandler;

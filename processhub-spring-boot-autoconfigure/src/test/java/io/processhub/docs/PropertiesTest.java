@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
+import io.processhub.internal.spring.autoconfigure.properties.ProcessHubProperties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;

@@ -1,7 +1,7 @@
 package io.processhub.redundancy;
 
 import io.processhub.RedundancyStrategy;
-import io.processhub.coordination.HubSettings;
+import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionStage;
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.Role;
-import io.processhub.internal.store.StateClaim;
-import io.processhub.internal.store.StateCopy;
-import io.processhub.internal.store.StateStore;
+import io.processhub.internal.storage.store.StateClaim;
+import io.processhub.internal.storage.store.StateCopy;
+import io.processhub.internal.storage.store.StateStore;
 
 /**
  * Tracks the {@link CountingChild} children of all members: the epochs in which they were

@@ -1,6 +1,6 @@
 package io.processhub.support;
 
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.time.Time;
 
 /**
  * Stops {@link Time#nanos()} until it is closed, so that a test's steps fit into a short

@@ -7,10 +7,10 @@ import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
-import io.processhub.internal.runtime.Arbiter;
-import io.processhub.internal.store.jdbc.DurableTables;
-import io.processhub.internal.store.jdbc.JdbcArbiter;
-import io.processhub.internal.store.jdbc.session.PrimaryServer;
+import io.processhub.internal.cluster.arbiter.Arbiter;
+import io.processhub.internal.storage.jdbc.DurableTables;
+import io.processhub.internal.storage.jdbc.JdbcArbiter;
+import io.processhub.internal.storage.jdbc.session.PrimaryServer;
 import org.h2.jdbcx.JdbcConnectionPool;
 
 /** Creates H2 databases for tests. */

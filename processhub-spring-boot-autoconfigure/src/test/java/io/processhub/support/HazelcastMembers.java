@@ -17,9 +17,9 @@ import com.hazelcast.test.SplitBrainTestSupport;
 import com.hazelcast.test.TestHazelcastInstanceFactory;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.internal.cluster.transport.Cluster;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.HazelcastMember;
-import io.processhub.internal.runtime.Cluster;
 
 import org.springframework.context.annotation.Bean;
 

@@ -3,7 +3,7 @@ package io.processhub.support;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
-import io.processhub.internal.runtime.SharedTexts;
+import io.processhub.internal.cluster.transport.SharedTexts;
 
 /** Creates {@link SharedTexts} that only this JVM sees. */
 public final class LocalTexts {

@@ -11,17 +11,17 @@ import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.MergePreference;
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.RegistryCommand;
-import io.processhub.internal.registry.RegistryView;
-import io.processhub.internal.runtime.Cluster;
-import io.processhub.internal.runtime.RegistryMap;
-import io.processhub.internal.runtime.SharedTexts;
-import io.processhub.internal.store.StateClaim;
-import io.processhub.internal.store.StateCopy;
-import io.processhub.internal.store.StateStore;
+import io.processhub.internal.cluster.records.RegistryMap;
+import io.processhub.internal.cluster.transport.Cluster;
+import io.processhub.internal.cluster.transport.SharedTexts;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.loop.MergePreference;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.core.protocol.RegistryCommand;
+import io.processhub.internal.core.registry.RegistryView;
+import io.processhub.internal.storage.store.StateClaim;
+import io.processhub.internal.storage.store.StateCopy;
+import io.processhub.internal.storage.store.StateStore;
 import org.jspecify.annotations.Nullable;
 
 import static org.awaitility.Awaitility.await;

@@ -9,9 +9,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.store.StateClaim;
-import io.processhub.internal.store.StateCopy;
-import io.processhub.internal.store.StateStore;
+import io.processhub.internal.storage.store.StateClaim;
+import io.processhub.internal.storage.store.StateCopy;
+import io.processhub.internal.storage.store.StateStore;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

@@ -14,8 +14,8 @@ import io.processhub.Claim;
 import io.processhub.Json;
 import io.processhub.MemberId;
 import io.processhub.Role;
-import io.processhub.internal.protocol.Ending;
-import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.core.metadata.Ending;
+import io.processhub.internal.core.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 
 /**

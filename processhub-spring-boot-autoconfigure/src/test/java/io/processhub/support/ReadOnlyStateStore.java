@@ -3,10 +3,10 @@ package io.processhub.support;
 import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.store.StateClaim;
-import io.processhub.internal.store.StateCopy;
-import io.processhub.internal.store.StateQueries;
-import io.processhub.internal.store.StateStore;
+import io.processhub.internal.storage.store.StateClaim;
+import io.processhub.internal.storage.store.StateCopy;
+import io.processhub.internal.storage.store.StateQueries;
+import io.processhub.internal.storage.store.StateStore;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.cluster.transport.Cluster;
+import io.processhub.internal.core.protocol.Message;
 
 /** A cluster listener that records its notifications. */
 public class RecordingClusterListener implements Cluster.Listener {

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 
 import javax.sql.DataSource;
 
-import io.processhub.internal.store.jdbc.SchemaCheck;
+import io.processhub.internal.storage.jdbc.SchemaCheck;
 
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;

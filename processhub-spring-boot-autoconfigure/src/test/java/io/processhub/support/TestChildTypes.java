@@ -14,7 +14,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
-import io.processhub.internal.type.ChildTypes;
+import io.processhub.internal.execution.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 
 /**

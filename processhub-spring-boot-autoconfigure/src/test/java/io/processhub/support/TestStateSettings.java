@@ -1,12 +1,12 @@
 package io.processhub.support;
 
 import io.processhub.StateSerializer;
-import io.processhub.internal.state.EntitySettings;
-import io.processhub.internal.state.HandoverSettings;
-import io.processhub.internal.state.MessageSettings;
-import io.processhub.internal.state.StateSettings;
-import io.processhub.internal.store.HubStores;
-import io.processhub.internal.store.StateStore;
+import io.processhub.internal.storage.state.EntitySettings;
+import io.processhub.internal.storage.state.HandoverSettings;
+import io.processhub.internal.storage.state.MessageSettings;
+import io.processhub.internal.storage.state.StateSettings;
+import io.processhub.internal.storage.store.HubStores;
+import io.processhub.internal.storage.store.StateStore;
 
 /** Creates the state settings of a hub that has a single store. */
 public final class TestStateSettings {

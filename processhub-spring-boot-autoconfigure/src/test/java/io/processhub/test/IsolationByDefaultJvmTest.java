@@ -14,7 +14,7 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.AfterAll;

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.ToIntFunction;
 
-import io.processhub.internal.size.Size;
+import io.processhub.internal.support.size.Size;
 
 /** Shrinks the library's internal {@link Size sizes} until it is closed. */
 public final class SmallSizes implements AutoCloseable {

@@ -21,7 +21,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
-import io.processhub.internal.test.ConcurrentStartup;
+import io.processhub.internal.spring.test.ConcurrentStartup;
 import io.processhub.test.ClusterTestKit;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-import io.processhub.internal.autoconfigure.DerivedDefaults;
+import io.processhub.internal.spring.autoconfigure.DerivedDefaults;
 
 /**
  * The settings of an isolated cluster, which has a unique name and its own port range.

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.NoSuchElementException;
 
-import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.support.json.ValueJson;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;

@@ -12,11 +12,11 @@ import java.util.stream.Collectors;
 
 import io.processhub.MessageIncidentEvent;
 import io.processhub.generated.Journal.Kind;
-import io.processhub.internal.message.MessageDelivery;
-import io.processhub.internal.message.MessageEncoder;
-import io.processhub.internal.message.MessageWait;
-import io.processhub.internal.message.MessageWait.Cause;
-import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.feature.message.MessageDelivery;
+import io.processhub.internal.feature.message.MessageEncoder;
+import io.processhub.internal.feature.message.MessageWait;
+import io.processhub.internal.feature.message.MessageWait.Cause;
+import io.processhub.internal.storage.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
-import io.processhub.internal.transaction.StateBinding;
-import io.processhub.internal.transaction.UnitOfWork;
+import io.processhub.internal.execution.transaction.StateBinding;
+import io.processhub.internal.execution.transaction.UnitOfWork;
 import jakarta.persistence.EntityManager;
 import org.hibernate.Session;
 import org.jspecify.annotations.Nullable;

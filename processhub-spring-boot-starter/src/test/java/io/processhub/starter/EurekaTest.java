@@ -18,7 +18,7 @@ import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.cloud.ChildRoutingSupplier;
-import io.processhub.internal.test.ConcurrentStartup;
+import io.processhub.internal.spring.test.ConcurrentStartup;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

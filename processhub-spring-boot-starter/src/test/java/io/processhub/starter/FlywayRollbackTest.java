@@ -9,7 +9,7 @@ import java.util.concurrent.Future;
 
 import javax.sql.DataSource;
 
-import io.processhub.internal.store.jdbc.DurableTables;
+import io.processhub.internal.storage.jdbc.DurableTables;
 import io.processhub.support.TestDatabase;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;

@@ -15,7 +15,7 @@ import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import io.processhub.test.ClusterTestKit;

@@ -17,7 +17,7 @@ import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 import io.processhub.support.FixedPlacement;
 import io.r2dbc.spi.ConnectionFactories;
 import jakarta.persistence.EntityManagerFactory;

@@ -7,7 +7,7 @@ import javax.sql.DataSource;
 
 import io.processhub.ProcessHubTemplate;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
-import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.support.startup.HubStartException;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.TestDatabase;
 import io.r2dbc.h2.H2ConnectionFactory;

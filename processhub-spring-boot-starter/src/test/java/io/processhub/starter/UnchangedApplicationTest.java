@@ -26,7 +26,7 @@ import io.processhub.HookRegistry;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 import io.processhub.starter.HostApplication.Note;
 import io.processhub.starter.HostApplication.Work;
 import io.processhub.support.FixedPlacement;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 
 /** A cluster of member JVMs on the loopback interface. */
 final class BenchCluster implements AutoCloseable {

@@ -2,7 +2,7 @@ package io.processhub.benchmarks.cluster;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;

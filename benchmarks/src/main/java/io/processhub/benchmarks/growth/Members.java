@@ -14,7 +14,7 @@ import io.processhub.ProcessHubOperations;
 import io.processhub.StartOptions;
 import io.processhub.benchmarks.member.MemberApplication;
 import io.processhub.benchmarks.report.Cpu;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 
 /**
  * Three Hazelcast members, each with a local copy of a map that is updated through a

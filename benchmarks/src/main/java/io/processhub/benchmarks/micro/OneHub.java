@@ -9,7 +9,7 @@ import io.processhub.ChildSpec;
 import io.processhub.ProcessHubOperations;
 import io.processhub.benchmarks.member.Echo;
 import io.processhub.benchmarks.member.MemberApplication;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;

@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.json.JsonStateSerializer;
-import io.processhub.internal.json.ValueJson;
-import io.processhub.internal.state.StateCodec;
+import io.processhub.internal.storage.state.StateCodec;
+import io.processhub.internal.support.json.JsonStateSerializer;
+import io.processhub.internal.support.json.ValueJson;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.benchmarks.Options;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 
 /** Runs the sample's jar in a separate JVM, as a user would. */
 final class SampleMember implements AutoCloseable {

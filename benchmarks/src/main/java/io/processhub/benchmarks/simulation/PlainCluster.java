@@ -10,8 +10,8 @@ import java.util.Map;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,7 +11,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.benchmarks.Options;
 import io.processhub.benchmarks.report.Report;
-import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.core.loop.CoordinatorInput;
 
 /**
  * Measures the messages and decision time in a large simulated cluster while children

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.processhub.examples.chat.ChatApplication;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TestJvm;
 import io.processhub.support.Timings;

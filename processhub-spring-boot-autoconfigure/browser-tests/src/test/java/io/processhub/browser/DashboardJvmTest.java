@@ -12,7 +12,7 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartOptions;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TestJvm;

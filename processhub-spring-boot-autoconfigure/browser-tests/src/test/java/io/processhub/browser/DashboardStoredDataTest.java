@@ -17,7 +17,7 @@ import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.browser.DashboardRepairTest.Wallet;
 import io.processhub.browser.DashboardRepairTest.WalletEntity;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.time.Time;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

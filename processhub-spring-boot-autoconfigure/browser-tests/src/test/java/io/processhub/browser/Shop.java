@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.internal.test.FreePorts;
+import io.processhub.internal.spring.test.FreePorts;
 import io.processhub.support.TestCluster;
 
 import org.springframework.boot.SpringApplication;

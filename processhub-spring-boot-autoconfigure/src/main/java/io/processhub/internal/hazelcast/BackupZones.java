@@ -10,8 +10,8 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.startup.HubStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

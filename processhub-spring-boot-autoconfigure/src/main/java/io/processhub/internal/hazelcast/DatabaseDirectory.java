@@ -8,15 +8,15 @@ import java.util.stream.Stream;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import io.processhub.internal.cluster.discovery.MemberDirectory;
+import io.processhub.internal.cluster.discovery.MemberTable;
 import io.processhub.internal.hazelcast.TableHeartbeat.Peer;
 import io.processhub.internal.hazelcast.tls.GeneratedKeys;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.runtime.MemberDirectory;
-import io.processhub.internal.runtime.MemberTable;
-import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.time.Polling;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.logging.FailureText;
+import io.processhub.internal.support.thread.Threads;
+import io.processhub.internal.support.time.Polling;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -16,8 +16,8 @@ import com.hazelcast.spi.discovery.DiscoveryNode;
 import com.hazelcast.spi.discovery.DiscoveryStrategy;
 import com.hazelcast.spi.discovery.DiscoveryStrategyFactory;
 import com.hazelcast.spi.discovery.SimpleDiscoveryNode;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.MemberDirectory;
+import io.processhub.internal.cluster.discovery.MemberDirectory;
+import io.processhub.internal.support.logging.EscapingLogger;
 import org.slf4j.Logger;
 
 /**

@@ -11,7 +11,7 @@ import com.hazelcast.config.KubernetesConfig;
 import com.hazelcast.config.properties.PropertyDefinition;
 import com.hazelcast.kubernetes.HazelcastKubernetesDiscoveryStrategyFactory;
 import io.processhub.hazelcast.HazelcastSettings;
-import io.processhub.internal.runtime.MemberDirectory;
+import io.processhub.internal.cluster.discovery.MemberDirectory;
 
 /**
  * Adds member discovery to a configuration that was created for

@@ -16,8 +16,8 @@ import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
 import io.processhub.internal.hazelcast.bridge.MemberLauncher;
 import io.processhub.internal.hazelcast.wire.ProtocolNumber;
-import io.processhub.internal.runtime.HubStartException;
-import io.processhub.internal.runtime.StartupWait;
+import io.processhub.internal.support.startup.HubStartException;
+import io.processhub.internal.support.startup.StartupWait;
 
 /** Starts Hazelcast members, and explains why a start failed. */
 public final class HazelcastMember {

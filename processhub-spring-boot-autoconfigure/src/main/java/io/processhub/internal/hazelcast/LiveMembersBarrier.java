@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
-import io.processhub.internal.runtime.HubStartException;
-import io.processhub.internal.runtime.StartupWait;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.startup.HubStartException;
+import io.processhub.internal.support.startup.StartupWait;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,7 +8,7 @@ import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.MapQuorum;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
-import io.processhub.internal.time.Polling;
+import io.processhub.internal.support.time.Polling;
 
 /**
  * Waits for the split-brain protection that {@link HazelcastConfigs#protect} configures.

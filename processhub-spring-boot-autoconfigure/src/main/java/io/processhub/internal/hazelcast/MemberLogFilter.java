@@ -13,8 +13,8 @@ import com.hazelcast.logging.Logger;
 import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

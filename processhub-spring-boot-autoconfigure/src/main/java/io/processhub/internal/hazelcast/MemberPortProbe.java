@@ -21,8 +21,8 @@ import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
 import io.processhub.internal.hazelcast.tls.ProtocolHeaders;
 import io.processhub.internal.hazelcast.tls.TlsContext;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.time.Time;
 import org.slf4j.Logger;
 
 /**

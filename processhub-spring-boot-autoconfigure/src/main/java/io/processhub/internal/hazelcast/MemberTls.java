@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import com.hazelcast.config.Config;
 import io.processhub.internal.hazelcast.tls.GeneratedKeys;
 import io.processhub.internal.hazelcast.tls.TlsContext;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.TlsStatus;
+import io.processhub.internal.support.health.TlsStatus;
+import io.processhub.internal.support.logging.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

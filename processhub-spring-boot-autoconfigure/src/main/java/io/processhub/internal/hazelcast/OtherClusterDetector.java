@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.MemberTable;
+import io.processhub.internal.cluster.discovery.MemberTable;
+import io.processhub.internal.support.logging.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

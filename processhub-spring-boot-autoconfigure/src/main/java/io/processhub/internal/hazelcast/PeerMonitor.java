@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
-import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.support.logging.EscapingLogger;
 import org.slf4j.Logger;
 
 /**

@@ -7,13 +7,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.processhub.internal.cluster.discovery.MemberTable;
 import io.processhub.internal.hazelcast.TableHeartbeat.Peer;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.HubStartException;
-import io.processhub.internal.runtime.MemberTable;
-import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.time.Polling;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.startup.HubStartException;
+import io.processhub.internal.support.thread.Threads;
+import io.processhub.internal.support.time.Polling;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -12,15 +12,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.Job;
-import io.processhub.internal.runtime.MemberTable;
-import io.processhub.internal.runtime.MemberTable.Entry;
-import io.processhub.internal.runtime.MemberTable.Row;
-import io.processhub.internal.runtime.Scheduler;
-import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.size.Size;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.cluster.discovery.MemberTable;
+import io.processhub.internal.cluster.discovery.MemberTable.Entry;
+import io.processhub.internal.cluster.discovery.MemberTable.Row;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.size.Size;
+import io.processhub.internal.support.thread.Job;
+import io.processhub.internal.support.thread.Scheduler;
+import io.processhub.internal.support.thread.Threads;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

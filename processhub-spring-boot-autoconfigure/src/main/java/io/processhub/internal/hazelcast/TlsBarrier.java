@@ -8,9 +8,9 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.internal.hazelcast.MemberPortProbe.Census;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.tls.TlsContext;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.StartupWait;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.startup.StartupWait;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

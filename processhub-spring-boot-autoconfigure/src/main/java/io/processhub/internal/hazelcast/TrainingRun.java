@@ -3,7 +3,7 @@ package io.processhub.internal.hazelcast;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.ServerSocketEndpointConfig;
-import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.support.logging.EscapingLogger;
 
 /**
  * Supports training runs, in which the JVM halts as soon as the application context is

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.processhub.internal.runtime.MemberTable;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.cluster.discovery.MemberTable;
+import io.processhub.internal.support.time.Time;
 import io.processhub.support.FrozenTime;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

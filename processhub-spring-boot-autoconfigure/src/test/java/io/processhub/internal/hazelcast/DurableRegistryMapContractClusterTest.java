@@ -9,10 +9,10 @@ import javax.sql.DataSource;
 
 import com.hazelcast.config.Config;
 import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.internal.cluster.records.RegistryMapContract;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
-import io.processhub.internal.runtime.RegistryMapContract;
-import io.processhub.internal.store.jdbc.DurableTables;
-import io.processhub.internal.store.jdbc.JdbcRegistryStore;
+import io.processhub.internal.storage.jdbc.DurableTables;
+import io.processhub.internal.storage.jdbc.JdbcRegistryStore;
 import io.processhub.support.H2Databases;
 import io.processhub.support.HazelcastMembers;
 import org.jspecify.annotations.NullUnmarked;

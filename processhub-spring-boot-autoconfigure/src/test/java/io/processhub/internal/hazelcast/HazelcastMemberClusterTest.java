@@ -34,7 +34,7 @@ import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HigherEpochMergePolicy;
 import io.processhub.internal.hazelcast.map.NewerStateMergePolicy;
-import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.support.startup.HubStartException;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.HazelcastMembers;
 import org.junit.jupiter.api.AutoClose;

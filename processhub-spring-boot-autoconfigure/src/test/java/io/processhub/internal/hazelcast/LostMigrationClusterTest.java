@@ -13,8 +13,8 @@ import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuil
 import com.hazelcast.internal.server.OperationPacketFilter;
 import com.hazelcast.test.PacketFiltersUtil;
 import io.processhub.ChildKey;
+import io.processhub.internal.core.protocol.RegistryCommand;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
-import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.support.HazelcastMembers;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;

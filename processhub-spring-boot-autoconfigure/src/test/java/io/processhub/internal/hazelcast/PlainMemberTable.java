@@ -3,7 +3,7 @@ package io.processhub.internal.hazelcast;
 import java.time.Duration;
 import java.util.List;
 
-import io.processhub.internal.runtime.MemberTable;
+import io.processhub.internal.cluster.discovery.MemberTable;
 
 /** A member table that only writes, reads and deletes. */
 interface PlainMemberTable extends MemberTable {

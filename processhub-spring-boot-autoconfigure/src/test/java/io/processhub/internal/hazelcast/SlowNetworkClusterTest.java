@@ -21,7 +21,7 @@ import io.processhub.Scope;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.hazelcast.recovery.ClusterRecovery;
-import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.storage.store.StateClaim;
 import io.processhub.support.Counters;
 import io.processhub.support.Counters.CounterApi;
 import io.processhub.support.HazelcastMembers;

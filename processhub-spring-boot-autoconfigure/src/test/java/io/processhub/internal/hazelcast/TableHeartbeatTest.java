@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-import io.processhub.internal.runtime.MemberTable;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.cluster.discovery.MemberTable;
+import io.processhub.internal.support.time.Time;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.processhub.internal.simulation;
 import java.util.List;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.core.protocol.VotingMessage;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;

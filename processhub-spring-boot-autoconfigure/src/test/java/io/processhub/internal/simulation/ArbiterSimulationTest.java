@@ -10,8 +10,8 @@ import java.util.Random;
 import java.util.Set;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.VotingMessage;
-import io.processhub.internal.quorum.LoneVoterArbiter;
+import io.processhub.internal.core.protocol.VotingMessage;
+import io.processhub.internal.core.quorum.LoneVoterArbiter;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;

@@ -10,7 +10,7 @@ import io.processhub.MigrationStrategy;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
 import io.processhub.SynchronizationStrategy;
-import io.processhub.internal.protocol.Message;
+import io.processhub.internal.core.protocol.Message;
 import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;
 import io.processhub.partition.Divergence;

@@ -19,7 +19,7 @@ import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.internal.distribution.ReplicaNumbers;
+import io.processhub.internal.core.distribution.ReplicaNumbers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.core.loop.CoordinatorInput;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -2,7 +2,7 @@ package io.processhub.internal.simulation;
 
 import java.time.Duration;
 
-import io.processhub.internal.protocol.Message;
+import io.processhub.internal.core.protocol.Message;
 
 /** A rule that delays or drops simulated messages. */
 @FunctionalInterface

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.storage.store.StateClaim;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

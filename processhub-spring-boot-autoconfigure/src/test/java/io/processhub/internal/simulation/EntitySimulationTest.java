@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.core.key.EntityKeys;
+import io.processhub.internal.core.key.EntityRanges;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;

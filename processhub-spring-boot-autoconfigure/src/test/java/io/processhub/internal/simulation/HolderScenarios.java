@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.core.protocol.VotingMessage;
 
 /**
  * The steps of each {@link ScriptedScenario} in which the holder of a child is

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.core.key.EntityKeys;
 
 /** The safety properties that are checked after every simulated event. */
 final class Invariants {

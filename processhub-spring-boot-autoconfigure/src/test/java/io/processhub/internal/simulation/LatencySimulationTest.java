@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.internal.quorum.LoneVoterArbiter;
+import io.processhub.internal.core.quorum.LoneVoterArbiter;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.core.protocol.VotingMessage;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.BeforeEach;

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-import io.processhub.internal.protocol.VotingMessage;
-import io.processhub.internal.quorum.LoneVoterArbiter;
+import io.processhub.internal.core.protocol.VotingMessage;
+import io.processhub.internal.core.quorum.LoneVoterArbiter;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

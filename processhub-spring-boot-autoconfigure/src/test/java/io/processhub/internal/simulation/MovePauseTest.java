@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.RedundancyStrategy;
-import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Singularity;

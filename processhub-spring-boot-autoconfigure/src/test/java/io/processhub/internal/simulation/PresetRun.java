@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildRecord;
 import io.processhub.RestartPolicy;
-import io.processhub.internal.quorum.LoneVoterArbiter;
+import io.processhub.internal.core.quorum.LoneVoterArbiter;
 import io.processhub.internal.simulation.SimUpstream.Behavior;
 import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;

@@ -13,7 +13,7 @@ import io.processhub.Claim;
 import io.processhub.Json;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RestartPolicy;
-import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Replication;

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Role;
-import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.core.loop.CoordinatorInput;
 
 /**
  * Individual faults and client calls. The seed determines their targets and durations.

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.core.loop.CoordinatorInput;
 
 /**
  * The shapes of a randomized simulation run: which members join, which

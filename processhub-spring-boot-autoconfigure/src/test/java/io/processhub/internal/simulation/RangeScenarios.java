@@ -5,10 +5,10 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.protocol.EntityRanges;
-import io.processhub.internal.protocol.Message;
+import io.processhub.internal.core.key.EntityKeys;
+import io.processhub.internal.core.key.EntityRanges;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.protocol.Message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

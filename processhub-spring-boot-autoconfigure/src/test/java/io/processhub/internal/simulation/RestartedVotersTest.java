@@ -3,7 +3,7 @@ package io.processhub.internal.simulation;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;

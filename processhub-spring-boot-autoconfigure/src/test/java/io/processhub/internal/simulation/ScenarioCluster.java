@@ -15,8 +15,8 @@ import io.processhub.MemberId;
 import io.processhub.MigrationStrategy;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.distribution.ConsistentHashing;
-import io.processhub.internal.coordination.LeaseSettings;
-import io.processhub.internal.protocol.Message;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.core.settings.LeaseSettings;
 import io.processhub.migration.ColdSwap;
 
 /**

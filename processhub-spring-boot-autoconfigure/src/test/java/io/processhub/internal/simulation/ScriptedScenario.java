@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.internal.quorum.LoneVoterArbiter;
+import io.processhub.internal.core.quorum.LoneVoterArbiter;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.DynamicQuorum;

@@ -6,7 +6,7 @@ import java.util.List;
 
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
-import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.support.LongRun;
 
 /**

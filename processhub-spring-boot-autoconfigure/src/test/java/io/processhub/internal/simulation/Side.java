@@ -3,7 +3,7 @@ package io.processhub.internal.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.core.loop.CoordinatorInput;
 
 /**
  * One side of a network partition, or the whole cluster: a group of connected nodes and

@@ -6,10 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-import io.processhub.internal.protocol.ArbiterRecord;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.protocol.VoterSet;
+import io.processhub.internal.core.loop.ArbiterRecord;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.loop.Effect;
+import io.processhub.internal.core.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**

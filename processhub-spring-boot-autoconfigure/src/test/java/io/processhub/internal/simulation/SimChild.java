@@ -5,8 +5,8 @@ import java.time.Instant;
 import io.processhub.ChildKey;
 import io.processhub.Claim;
 import io.processhub.Role;
-import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.restart.HeartbeatTimer;
+import io.processhub.internal.core.loop.Effect;
+import io.processhub.internal.core.restart.HeartbeatTimer;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated child instance whose state is a counter. */

@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.DurableRecords;
-import io.processhub.internal.protocol.RegistryCommand;
-import io.processhub.internal.protocol.StartFencing;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.protocol.DurableRecords;
+import io.processhub.internal.core.protocol.RegistryCommand;
+import io.processhub.internal.core.protocol.StartFencing;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
 

@@ -18,10 +18,10 @@ import io.processhub.Json;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Ending;
-import io.processhub.internal.protocol.EntityRanges;
-import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.core.key.EntityRanges;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.metadata.Ending;
+import io.processhub.internal.core.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.store.StateClaim;
-import io.processhub.internal.store.StateCommand;
-import io.processhub.internal.store.StateEnvelope;
-import io.processhub.internal.store.StateRows;
+import io.processhub.internal.storage.store.StateClaim;
+import io.processhub.internal.storage.store.StateCommand;
+import io.processhub.internal.storage.store.StateEnvelope;
+import io.processhub.internal.storage.store.StateRows;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

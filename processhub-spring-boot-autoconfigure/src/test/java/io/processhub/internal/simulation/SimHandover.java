@@ -1,7 +1,7 @@
 package io.processhub.internal.simulation;
 
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.loop.Effect;
 import io.processhub.restart.ExitReason;
 
 /**

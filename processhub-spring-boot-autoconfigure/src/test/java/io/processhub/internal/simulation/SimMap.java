@@ -13,10 +13,10 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Role;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Ending;
-import io.processhub.internal.protocol.RegistryCommand;
-import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.metadata.Ending;
+import io.processhub.internal.core.protocol.RegistryCommand;
+import io.processhub.internal.core.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**

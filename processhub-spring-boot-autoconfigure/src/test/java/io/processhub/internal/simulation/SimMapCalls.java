@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.loop.Effect;
+import io.processhub.internal.core.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 
 /** Simulates one member's calls to the registry map, which can be delayed or lost. */

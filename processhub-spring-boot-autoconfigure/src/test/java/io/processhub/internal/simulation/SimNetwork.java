@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Message;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
 /**

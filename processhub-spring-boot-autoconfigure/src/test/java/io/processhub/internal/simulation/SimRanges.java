@@ -13,11 +13,11 @@ import java.util.TreeSet;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.protocol.EntityRanges;
-import io.processhub.internal.range.HostedRange;
-import io.processhub.internal.range.RangeRules;
+import io.processhub.internal.core.key.EntityRanges;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.loop.Effect;
+import io.processhub.internal.feature.range.HostedRange;
+import io.processhub.internal.feature.range.RangeRules;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the real {@link HostedRange}s of one member, like {@code LocalRanges}. */

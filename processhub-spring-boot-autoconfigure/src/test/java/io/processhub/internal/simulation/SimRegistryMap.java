@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildRecord;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.RegistryCommand;
-import io.processhub.internal.registry.RegistryView;
-import io.processhub.internal.runtime.RegistryMap;
+import io.processhub.internal.cluster.records.RegistryMap;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.protocol.RegistryCommand;
+import io.processhub.internal.core.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,8 +3,8 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.util.List;
 
-import io.processhub.internal.runtime.RegistryMap;
-import io.processhub.internal.runtime.RegistryMapContract;
+import io.processhub.internal.cluster.records.RegistryMap;
+import io.processhub.internal.cluster.records.RegistryMapContract;
 import io.processhub.partition.Divergence;
 import io.processhub.support.Seeds;
 import org.jspecify.annotations.NullUnmarked;

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
-import io.processhub.internal.store.StateClaim;
-import io.processhub.internal.store.StateCommand;
+import io.processhub.internal.storage.store.StateClaim;
+import io.processhub.internal.storage.store.StateCommand;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

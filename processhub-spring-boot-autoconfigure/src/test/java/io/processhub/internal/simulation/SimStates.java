@@ -13,9 +13,9 @@ import com.hazelcast.spi.merge.MergingValue;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.map.NewerStateMergePolicy;
 import io.processhub.internal.hazelcast.map.StateEntry;
-import io.processhub.internal.store.StateClaim;
-import io.processhub.internal.store.StateCommand;
-import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.storage.store.StateClaim;
+import io.processhub.internal.storage.store.StateCommand;
+import io.processhub.internal.storage.store.StateCopy;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

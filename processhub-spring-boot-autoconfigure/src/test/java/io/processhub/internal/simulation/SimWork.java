@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.loop.Effect;
 
 /**
  * Simulates the running work of a member's children. They are idle unless a test makes

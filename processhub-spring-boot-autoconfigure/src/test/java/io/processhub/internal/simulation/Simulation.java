@@ -14,8 +14,8 @@ import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.Member;
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.loop.Effect;
 import io.processhub.support.SmallSizes;
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.core.protocol.VotingMessage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -17,11 +17,11 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.internal.coordination.LeaseSettings;
-import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.protocol.EntityRanges;
-import io.processhub.internal.protocol.VotingMessage;
-import io.processhub.internal.quorum.LoneVoterArbiter;
+import io.processhub.internal.core.key.EntityKeys;
+import io.processhub.internal.core.key.EntityRanges;
+import io.processhub.internal.core.protocol.VotingMessage;
+import io.processhub.internal.core.quorum.LoneVoterArbiter;
+import io.processhub.internal.core.settings.LeaseSettings;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;

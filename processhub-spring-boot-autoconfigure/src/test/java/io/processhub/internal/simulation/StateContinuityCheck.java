@@ -5,7 +5,7 @@ import java.util.Map;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.storage.store.StateCopy;
 import org.jspecify.annotations.Nullable;
 
 /**

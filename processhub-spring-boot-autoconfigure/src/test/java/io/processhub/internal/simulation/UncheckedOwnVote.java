@@ -3,8 +3,8 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.util.Map;
 
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.core.protocol.VotingMessage;
 
 /**
  * Removes the rejections from a member's responses to itself, for

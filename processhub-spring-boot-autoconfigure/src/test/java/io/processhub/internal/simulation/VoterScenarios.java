@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.core.protocol.VotingMessage;
 
 /**
  * The steps of each {@link ScriptedScenario} in which voters crash and lose their state.

@@ -8,10 +8,10 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.VoterSet;
-import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.core.protocol.VoterSet;
+import io.processhub.internal.core.protocol.VotingMessage;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.VoterSet;
-import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.core.protocol.VoterSet;
+import io.processhub.internal.core.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**

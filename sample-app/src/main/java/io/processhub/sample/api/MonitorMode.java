@@ -2,7 +2,7 @@ package io.processhub.sample.api;
 
 import io.processhub.RedundancyStrategy;
 import io.processhub.Role;
-import io.processhub.coordination.HubSettings;
+import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.sample.input.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 

@@ -10,11 +10,11 @@ import com.hazelcast.spi.exception.TargetNotMemberException;
 import com.hazelcast.spi.impl.NodeEngineImpl;
 import com.hazelcast.spi.impl.operationservice.ExceptionAction;
 import com.hazelcast.spi.impl.operationservice.Operation;
+import io.processhub.internal.cluster.transport.Cluster;
+import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireSerializable;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.runtime.Cluster;
 
 /**
  * A Hazelcast operation that delivers a batch of messages, in order, to a hub on another

@@ -23,12 +23,12 @@ import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import com.hazelcast.spi.impl.merge.AbstractMergeRunnable;
 import com.hazelcast.spi.impl.operationservice.OperationFactory;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.logging.LogThrottle;
-import io.processhub.internal.runtime.Scheduler;
-import io.processhub.internal.time.Backoff;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.logging.FailureText;
+import io.processhub.internal.support.logging.LogThrottle;
+import io.processhub.internal.support.thread.Scheduler;
+import io.processhub.internal.support.time.Backoff;
+import io.processhub.internal.support.time.Time;
 import org.slf4j.Logger;
 
 /**

@@ -8,7 +8,7 @@ import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
 import com.hazelcast.core.LifecycleService;
 import com.hazelcast.instance.impl.LifecycleServiceImpl;
-import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.support.logging.EscapingLogger;
 import org.slf4j.Logger;
 
 /**

@@ -12,7 +12,7 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.nio.ConnectionListener;
 import com.hazelcast.internal.partition.impl.MigrationManager;
 import com.hazelcast.internal.server.ServerConnection;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -33,7 +33,7 @@ import com.hazelcast.nio.MemberSocketInterceptor;
 import com.hazelcast.spi.properties.ClusterProperty;
 import io.processhub.internal.hazelcast.tls.Handshakes;
 import io.processhub.internal.hazelcast.wire.ProtocolNumber;
-import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.support.startup.HubStartException;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a Hazelcast member with custom member discovery and connections. */

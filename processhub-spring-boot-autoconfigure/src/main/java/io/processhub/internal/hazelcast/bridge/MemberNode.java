@@ -54,7 +54,7 @@ import com.hazelcast.internal.services.MembershipServiceEvent;
 import com.hazelcast.logging.LogListener;
 import com.hazelcast.spi.impl.operationservice.impl.Invocation;
 import com.hazelcast.spi.partitiongroup.MemberGroup;
-import io.processhub.internal.time.Polling;
+import io.processhub.internal.support.time.Polling;
 import org.jspecify.annotations.Nullable;
 
 /** The local Hazelcast member, which may still be starting. */

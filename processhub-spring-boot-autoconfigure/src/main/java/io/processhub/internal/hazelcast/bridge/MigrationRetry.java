@@ -7,8 +7,8 @@ import com.hazelcast.internal.partition.impl.MigrationManager;
 import com.hazelcast.partition.MigrationListener;
 import com.hazelcast.partition.MigrationState;
 import com.hazelcast.partition.ReplicaMigrationEvent;
-import io.processhub.internal.runtime.Scheduler;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.thread.Scheduler;
+import io.processhub.internal.support.time.Time;
 
 /**
  * Shortens the pause of three seconds that Hazelcast's master makes after a failed

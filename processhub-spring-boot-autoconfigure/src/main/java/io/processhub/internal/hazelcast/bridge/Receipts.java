@@ -2,7 +2,7 @@ package io.processhub.internal.hazelcast.bridge;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.hazelcast.internal.util.Clock;
 import com.hazelcast.internal.util.ClockProperties;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.time.MonotonicClock;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.time.MonotonicClock;
 
 /**
  * A clock for Hazelcast that never jumps. It returns the system time at its creation plus

@@ -17,7 +17,7 @@ import com.hazelcast.internal.networking.HandlerStatus;
 import com.hazelcast.internal.networking.InboundHandler;
 import com.hazelcast.internal.networking.OutboundHandler;
 import io.processhub.internal.hazelcast.tls.Handshakes;
-import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.support.thread.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**

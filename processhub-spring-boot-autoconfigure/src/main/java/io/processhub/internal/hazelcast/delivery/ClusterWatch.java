@@ -18,14 +18,14 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
+import io.processhub.internal.cluster.transport.Cluster.Listener;
 import io.processhub.internal.hazelcast.bridge.LifecycleListeners;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.recovery.ClusterRecovery;
 import io.processhub.internal.hazelcast.wire.ProtocolNumber;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.Cluster.Listener;
-import io.processhub.internal.runtime.Job;
-import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.thread.Job;
+import io.processhub.internal.support.thread.Scheduler;
 import org.slf4j.Logger;
 
 /**

@@ -9,10 +9,10 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogThrottle;
-import io.processhub.internal.size.Size;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.logging.LogThrottle;
+import io.processhub.internal.support.size.Size;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

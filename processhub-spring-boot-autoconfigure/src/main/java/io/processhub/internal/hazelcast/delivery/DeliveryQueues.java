@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.processhub.internal.core.protocol.VotingMessage;
 import io.processhub.internal.hazelcast.bridge.Receipts;
-import io.processhub.internal.protocol.VotingMessage;
 
 /**
  * The two queues of messages for one Hazelcast member. Each queue preserves order. Voting

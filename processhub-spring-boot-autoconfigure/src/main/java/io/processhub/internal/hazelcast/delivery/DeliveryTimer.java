@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
-import io.processhub.internal.runtime.Scheduler;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.thread.Scheduler;
+import io.processhub.internal.support.time.Time;
 
 /**
  * Applies a timeout to the batch of messages that a {@link DeliveryQueue} has in flight.

@@ -1,12 +1,12 @@
 package io.processhub.internal.hazelcast.delivery;
 
+import io.processhub.internal.core.protocol.CallMessage;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.core.protocol.VotingMessage;
 import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.hazelcast.bridge.Receipts;
 import io.processhub.internal.hazelcast.wire.Wire;
-import io.processhub.internal.protocol.CallMessage;
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.VotingMessage;
-import io.processhub.internal.size.Size;
+import io.processhub.internal.support.size.Size;
 import org.jspecify.annotations.Nullable;
 
 /**

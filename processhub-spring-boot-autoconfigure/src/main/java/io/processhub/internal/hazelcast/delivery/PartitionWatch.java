@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
-import io.processhub.internal.runtime.Cluster.Listener;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.cluster.transport.Cluster.Listener;
+import io.processhub.internal.support.time.Time;
 
 /**
  * Notifies a listener when Hazelcast starts and finishes moving its data partitions to

@@ -7,7 +7,7 @@ import java.util.Map;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.protocol.DurableRecords;
+import io.processhub.internal.core.protocol.DurableRecords;
 import org.jspecify.annotations.Nullable;
 
 /**

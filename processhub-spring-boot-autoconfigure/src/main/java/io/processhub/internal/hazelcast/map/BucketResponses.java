@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.runtime.RejectedCommandsException;
+import io.processhub.internal.cluster.records.RejectedCommandsException;
+import io.processhub.internal.support.logging.FailureText;
 import org.jspecify.annotations.Nullable;
 
 /**

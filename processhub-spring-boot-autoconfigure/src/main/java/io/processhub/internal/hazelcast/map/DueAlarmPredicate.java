@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.util.Map;
 
 import com.hazelcast.query.Predicate;
+import io.processhub.internal.core.key.ChildTraits;
 import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.protocol.ChildTraits;
-import io.processhub.internal.store.StateEnvelope;
+import io.processhub.internal.storage.store.StateEnvelope;
 
 /** Selects the entities in the state map whose alarm is due. */
 public final class DueAlarmPredicate extends WireObject<DueAlarmPredicate.Content>

@@ -11,9 +11,9 @@ import com.hazelcast.nio.ObjectDataOutput;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireSerializable;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.store.EntityCatalog;
-import io.processhub.internal.store.StateCopy;
-import io.processhub.internal.store.StateEnvelope;
+import io.processhub.internal.storage.store.EntityCatalog;
+import io.processhub.internal.storage.store.StateCopy;
+import io.processhub.internal.storage.store.StateEnvelope;
 
 /**
  * Collects the first keys of a range of the state map, so that each member returns at

@@ -16,12 +16,12 @@ import java.util.function.Supplier;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import io.processhub.ChildRecord;
+import io.processhub.internal.cluster.records.ChildTable;
+import io.processhub.internal.cluster.records.RegistryMap;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.protocol.RegistryCommand;
+import io.processhub.internal.core.registry.RegistryView;
 import io.processhub.internal.hazelcast.bridge.MapOperations;
-import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.RegistryCommand;
-import io.processhub.internal.registry.RegistryView;
-import io.processhub.internal.runtime.ChildTable;
-import io.processhub.internal.runtime.RegistryMap;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -20,11 +20,11 @@ import com.hazelcast.core.EntryAdapter;
 import com.hazelcast.core.EntryEvent;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
-import io.processhub.internal.size.Size;
-import io.processhub.internal.store.AlarmIndex;
-import io.processhub.internal.store.DueAlarm;
-import io.processhub.internal.store.StateEnvelope;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.storage.store.AlarmIndex;
+import io.processhub.internal.storage.store.DueAlarm;
+import io.processhub.internal.storage.store.StateEnvelope;
+import io.processhub.internal.support.size.Size;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

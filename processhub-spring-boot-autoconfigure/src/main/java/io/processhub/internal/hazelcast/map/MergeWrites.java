@@ -2,10 +2,10 @@ package io.processhub.internal.hazelcast.map;
 
 import java.time.Duration;
 
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.logging.LogThrottle;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.logging.FailureText;
+import io.processhub.internal.support.logging.LogThrottle;
+import io.processhub.internal.support.time.Time;
 import org.slf4j.Logger;
 
 /**

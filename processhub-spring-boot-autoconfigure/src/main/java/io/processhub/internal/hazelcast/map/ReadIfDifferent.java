@@ -5,9 +5,9 @@ import java.util.Map;
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
 import io.processhub.ChildRecord;
+import io.processhub.internal.core.registry.RegistryView;
 import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**

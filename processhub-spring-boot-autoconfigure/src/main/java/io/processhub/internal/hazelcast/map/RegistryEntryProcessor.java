@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import com.hazelcast.map.EntryProcessor;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.internal.core.protocol.RegistryCommand;
 import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,12 +12,12 @@ import java.util.stream.IntStream;
 
 import com.hazelcast.map.MapStore;
 import io.processhub.ChildRecord;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.protocol.DurableRecords;
-import io.processhub.internal.runtime.ChildTable;
-import io.processhub.internal.runtime.OutdatedRecordsException;
-import io.processhub.internal.runtime.Scheduler;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.cluster.records.ChildTable;
+import io.processhub.internal.cluster.records.OutdatedRecordsException;
+import io.processhub.internal.core.protocol.DurableRecords;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.thread.Scheduler;
+import io.processhub.internal.support.time.Time;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;

@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.spi.exception.PartitionMigratingException;
 import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
-import io.processhub.internal.runtime.Scheduler;
-import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.thread.Scheduler;
+import io.processhub.internal.support.thread.Threads;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

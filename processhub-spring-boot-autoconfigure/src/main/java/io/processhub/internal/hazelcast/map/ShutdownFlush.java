@@ -18,8 +18,8 @@ import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.core.LifecycleListener;
 import io.processhub.ChildKey;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

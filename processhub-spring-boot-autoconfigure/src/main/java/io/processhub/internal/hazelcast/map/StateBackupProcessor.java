@@ -6,7 +6,7 @@ import com.hazelcast.map.EntryProcessor;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.storage.store.StateCopy;
 import org.jspecify.annotations.Nullable;
 
 /**

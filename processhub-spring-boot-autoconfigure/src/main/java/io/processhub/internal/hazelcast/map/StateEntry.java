@@ -2,8 +2,8 @@ package io.processhub.internal.hazelcast.map;
 
 import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.store.Lineage;
-import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.storage.store.Lineage;
+import io.processhub.internal.storage.store.StateCopy;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

@@ -10,8 +10,8 @@ import com.hazelcast.map.EntryProcessor;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.store.StateCommand;
-import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.storage.store.StateCommand;
+import io.processhub.internal.storage.store.StateCopy;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,9 +2,9 @@ package io.processhub.internal.hazelcast.map;
 
 import com.hazelcast.partition.PartitionAware;
 import io.processhub.ChildKey;
+import io.processhub.internal.cluster.records.ChildTable;
 import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.runtime.ChildTable;
 
 /**
  * A key of the state map. It places a child's state in the same partition as its registry

@@ -11,9 +11,9 @@ import java.util.concurrent.locks.LockSupport;
 
 import com.hazelcast.map.MapStore;
 import io.processhub.ChildKey;
+import io.processhub.internal.core.key.ChildTraits;
 import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
-import io.processhub.internal.protocol.ChildTraits;
-import io.processhub.internal.size.Size;
+import io.processhub.internal.support.size.Size;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.StoredState;

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.processhub.internal.size.Size;
+import io.processhub.internal.support.size.Size;
 
 /**
  * Limits the bytes of large writes that are in flight. On a congested connection, backups

@@ -9,15 +9,15 @@ import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import io.processhub.internal.core.loop.MergePreference;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogThrottle;
-import io.processhub.internal.protocol.MergePreference;
-import io.processhub.internal.runtime.Job;
-import io.processhub.internal.runtime.Scheduler;
-import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.time.Polling;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.logging.LogThrottle;
+import io.processhub.internal.support.thread.Job;
+import io.processhub.internal.support.thread.Scheduler;
+import io.processhub.internal.support.thread.Threads;
+import io.processhub.internal.support.time.Polling;
+import io.processhub.internal.support.time.Time;
 import org.slf4j.Logger;
 
 /**

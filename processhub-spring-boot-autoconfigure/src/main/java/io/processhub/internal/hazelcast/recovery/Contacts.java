@@ -10,7 +10,7 @@ import java.util.Set;
 import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.Member;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
-import io.processhub.internal.time.RunningClock;
+import io.processhub.internal.support.time.RunningClock;
 import org.jspecify.annotations.Nullable;
 
 /**

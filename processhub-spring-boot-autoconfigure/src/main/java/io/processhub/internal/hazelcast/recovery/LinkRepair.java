@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 
 import com.hazelcast.cluster.Member;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
-import io.processhub.internal.runtime.Scheduler;
-import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.support.thread.Scheduler;
+import io.processhub.internal.support.thread.Threads;
 
 /**
  * Replaces a connection that stays silent after the network has recovered. TCP doubles

@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 
 import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.Member;
+import io.processhub.internal.core.loop.MergePreference;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
-import io.processhub.internal.protocol.MergePreference;
-import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.thread.Threads;
+import io.processhub.internal.support.time.Time;
 
 /**
  * Makes a member without a quorum rejoin as soon as it can, and keeps the other side from

@@ -11,8 +11,8 @@ import java.util.concurrent.Future;
 
 import com.hazelcast.cluster.Member;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
-import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.time.Polling;
+import io.processhub.internal.support.thread.Threads;
+import io.processhub.internal.support.time.Polling;
 
 /**
  * Lets the oldest responsive worker remove members although it is not Hazelcast's master.

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.time.Time;
 
 /**
  * Supplies TLS settings with a key that this member generates and that never leaves its

@@ -17,7 +17,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
 
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.time.Time;
 
 /**
  * One TLS handshake on a non-blocking socket. It blocks the calling thread, and ends when

@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.logging.LogThrottle;
 import org.slf4j.Logger;
 
 /**

@@ -13,7 +13,7 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.net.ssl.X509TrustManager;
 
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.time.Time;
 
 import org.springframework.util.PatternMatchUtils;
 

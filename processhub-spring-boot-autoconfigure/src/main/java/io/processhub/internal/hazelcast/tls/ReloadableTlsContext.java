@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.HubStartException;
-import io.processhub.internal.runtime.Scheduler;
-import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.startup.HubStartException;
+import io.processhub.internal.support.thread.Scheduler;
+import io.processhub.internal.support.thread.Threads;
+import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -5,8 +5,8 @@ import java.util.Map;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.support.startup.HubStartException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 
 import com.hazelcast.nio.serialization.HazelcastSerializationException;
 import io.processhub.ChildError;
-import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.RegistryCommand;
-import io.processhub.internal.store.StateCommand;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.core.protocol.RegistryCommand;
+import io.processhub.internal.storage.store.StateCommand;
 
 /**
  * Numbers the types of messages, commands and errors in the order of their names. All

@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 import com.hazelcast.nio.serialization.HazelcastSerializationException;
 import io.processhub.internal.ClassCache;
-import io.processhub.internal.protocol.Message;
+import io.processhub.internal.core.protocol.Message;
 
 /**
  * Serializes records, and the implementations of sealed interfaces that have a number in

@@ -10,7 +10,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
-import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.core.registry.RegistryView;
 import io.processhub.support.Seeds;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;

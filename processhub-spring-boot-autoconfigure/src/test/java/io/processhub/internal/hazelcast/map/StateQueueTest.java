@@ -9,8 +9,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.store.StateCommand;
-import io.processhub.internal.store.StateQueue;
+import io.processhub.internal.storage.store.StateCommand;
+import io.processhub.internal.storage.store.StateQueue;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.FrozenTime;
 import org.jspecify.annotations.NullUnmarked;

@@ -19,7 +19,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.actuate.HubHealthAutoConfiguration;
 import io.processhub.actuate.HubMetricsAutoConfiguration;
 import io.processhub.internal.hazelcast.HazelcastMember;
-import io.processhub.internal.runtime.TlsStatus;
+import io.processhub.internal.support.health.TlsStatus;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;

@@ -1,5 +1,0 @@
-/** What the built-in distribution strategies know in addition to the public API. */
-@NullMarked
-package io.processhub.internal.distribution;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Activates and passivates entities, and fires the alarms of all kinds of children. Start
- * with {@link Entities} and {@link ChildTimers}.
- */
-@NullMarked
-package io.processhub.internal.entity;
-
-import org.jspecify.annotations.NullMarked;

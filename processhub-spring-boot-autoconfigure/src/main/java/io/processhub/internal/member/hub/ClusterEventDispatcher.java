@@ -1,0 +1,87 @@
+package io.processhub.internal.member.hub;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.processhub.internal.cluster.transport.Cluster;
+import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.protocol.CallMessage;
+import io.processhub.internal.core.protocol.EntityMessage;
+import io.processhub.internal.core.protocol.ErasureMessage;
+import io.processhub.internal.core.protocol.LimitMessage;
+import io.processhub.internal.core.protocol.Message;
+import io.processhub.internal.member.health.AddressWatch;
+import io.processhub.internal.member.health.StallReports;
+import io.processhub.internal.member.hosting.Hosting;
+import io.processhub.internal.member.maintenance.StateMaintenance;
+import io.processhub.internal.member.request.OperatorCommandRouter;
+import io.processhub.internal.member.routing.CallerUpdates;
+import io.processhub.internal.member.routing.Calling;
+import io.processhub.internal.member.view.HubView;
+
+/** Routes the messages and membership changes of the cluster. Never blocks. */
+record ClusterEventDispatcher(HubView view, OperatorCommandRouter operatorCommands, StallReports stalls,
+        Hosting hosting, Calling calling, StateMaintenance states, SourceRefreshes refreshes, CallerUpdates callers,
+        Erasures erasures, AddressWatch address, Consumer<String> lost) implements Cluster.Listener {
+
+    @Override
+    public void anyNodeChanged(String self, List<String> nodes) {
+        this.calling.notifications().nodesChanged(self, nodes);
+        this.callers.nodesChanged(nodes);
+    }
+
+    @Override
+    public void nodesChanged(String self, List<String> nodes) {
+        this.address.check();
+        this.states.nodesChanged(nodes);
+        this.hosting.delivery().cancellations().workersChanged(nodes);
+        this.view.post(new CoordinatorInput.NodesChanged(self, nodes));
+    }
+
+    @Override
+    public void repartitioning(boolean on) {
+        this.view.post(new CoordinatorInput.Repartitioning(on));
+    }
+
+    @Override
+    public void received(Message message) {
+        switch (message) {
+            case Message.Hello hello -> {
+                this.hosting.delivery().limits().introduced(hello.member().id(), hello.profile().limits());
+                this.states.introduced(hello.member().node());
+                this.calling.notifications().renewSoon();
+                this.view.post(new CoordinatorInput.Received(hello));
+            }
+            case Message.Watching watching -> this.calling.notifications().receive(watching);
+            case Message.Progress progress -> this.calling.notifications().receive(progress);
+            case Message.Withdrawn withdrawn ->
+                withdrawn.hints().forEach(this.hosting.delivery().cancellations()::receive);
+            case Message.PollWorker poll -> this.callers.receive(poll);
+            case Message.Stalls report -> this.stalls.receive(report);
+            case ErasureMessage erasure -> this.erasures.receive(erasure);
+            case EntityMessage entities -> this.hosting.entityRequests().directory().receive(entities);
+            case LimitMessage limited -> this.hosting.delivery().receive(limited);
+            case CallMessage call -> this.calling.calls().receive(call);
+            case Message.Operate command -> this.operatorCommands.receive(command);
+            case Message.PollSource _, Message.SourcePolled _ -> this.refreshes.receive(message);
+            default -> this.view.post(new CoordinatorInput.Received(message));
+        }
+    }
+
+    @Override
+    public void undelivered(Message message) {
+        this.calling.calls().undelivered(message);
+    }
+
+    @Override
+    public void absent(String node) {
+        this.calling.notifications().absent(node);
+        this.view.post(new CoordinatorInput.Absent(node));
+    }
+
+    @Override
+    public void ended(String reason) {
+        this.lost.accept(reason);
+    }
+
+}

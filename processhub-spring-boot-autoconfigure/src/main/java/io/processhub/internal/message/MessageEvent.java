@@ -1,8 +1,0 @@
-package io.processhub.internal.message;
-
-/** What can happen to a message. */
-public enum MessageEvent {
-
-    DELIVERED, RETRIED, DEAD, COMPENSATED, POSTPONED
-
-}

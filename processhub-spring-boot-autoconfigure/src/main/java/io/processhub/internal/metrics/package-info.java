@@ -1,8 +1,0 @@
-/**
- * Micrometer meters and observations for hubs. {@link HubMeters} explains how to add a
- * meter, and {@link ObservedChildren} traces starts, stops and calls.
- */
-@NullMarked
-package io.processhub.internal.metrics;
-
-import org.jspecify.annotations.NullMarked;

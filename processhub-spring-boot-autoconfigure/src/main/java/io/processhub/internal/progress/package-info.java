@@ -1,5 +1,0 @@
-/** The progress that running work publishes on its own member. */
-@NullMarked
-package io.processhub.internal.progress;
-
-import org.jspecify.annotations.NullMarked;

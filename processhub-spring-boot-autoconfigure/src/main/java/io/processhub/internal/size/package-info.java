@@ -1,5 +1,0 @@
-/** The internal sizes that tests can shrink. */
-@NullMarked
-package io.processhub.internal.size;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,53 @@
+package io.processhub.internal.spring.actuate;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names the states of children for operators.
+ *
+ * @param visible the members that this one can reach
+ */
+record ChildStates(Set<MemberId> visible) {
+
+    static ChildStates seenAmong(List<Member> members) {
+        return new ChildStates(members.stream().map(Member::id).collect(Collectors.toSet()));
+    }
+
+    /**
+     * Return a child's replicas. Those of a stopped child count only if they are stuck.
+     */
+    static List<Claim> replicas(ChildRecord row) {
+        return row.isRemoved() ? row.claims().stream().filter((claim) -> claim.state() == Claim.State.STUCK).toList()
+                : row.claims();
+    }
+
+    /** Return the replica that stands for a child: the active one, or else the first. */
+    static @Nullable Claim mainReplica(ChildRecord row) {
+        List<Claim> claims = replicas(row);
+        return claims.isEmpty() ? null : row.active().filter(claims::contains).orElse(claims.getFirst());
+    }
+
+    /** Return the state of a child as a whole. */
+    String of(ChildRecord row) {
+        return of(row, mainReplica(row));
+    }
+
+    String of(ChildRecord row, @Nullable Claim replica) {
+        if (row.isPaused() && (replica == null || replica.state() != Claim.State.STUCK)) {
+            return Query.PAUSED;
+        }
+        if (replica == null) {
+            return Query.PENDING;
+        }
+        return this.visible.contains(replica.member()) ? replica.state().name() : Query.UNREACHABLE;
+    }
+
+}

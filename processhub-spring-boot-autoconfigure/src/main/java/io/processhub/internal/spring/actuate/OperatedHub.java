@@ -1,0 +1,74 @@
+package io.processhub.internal.spring.actuate;
+
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Supplier;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ProcessHubOperations;
+import io.processhub.internal.core.key.EntityKeys;
+import io.processhub.internal.member.hub.HubParts;
+import io.processhub.internal.member.hub.LocalHub;
+import io.processhub.internal.member.setup.HubConfigSummary;
+import io.processhub.internal.spring.schedule.ScheduleState;
+import io.processhub.internal.spring.schedule.ScheduleStatus;
+import io.processhub.internal.storage.store.EntityCatalog;
+import io.processhub.internal.storage.store.StateEnvelope;
+import io.processhub.internal.support.health.TlsStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The views of one hub that the endpoint needs.
+ *
+ * @param config a summary of the hub's settings
+ * @param hub the hub on this member
+ * @param operations the hub's application API
+ * @param tls the state of TLS between members, or {@code null} if it is unknown
+ * @param clusterProblems see {@link HubParts}
+ * @param erasures the operators' running and recent erasures, newest first
+ */
+public record OperatedHub(HubConfigSummary config, LocalHub hub, ProcessHubOperations operations,
+        @Nullable TlsStatus tls, Supplier<Map<String, Object>> clusterProblems, Deque<OperatorErasure> erasures) {
+
+    public static OperatedHub of(HubParts parts, @Nullable TlsStatus tls) {
+        return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), tls, parts.clusterProblems(),
+                new ConcurrentLinkedDeque<>());
+    }
+
+    /**
+     * Return what is stored for a child, or {@code null} if it is not a stored entity.
+     */
+    EntityCatalog.@Nullable Listed storedEntity(ChildKey key) {
+        EntityCatalog.Listed stored = EntityKeys.isEntity(key) ? this.hub.states().find(key) : null;
+        return (stored != null && (stored.state() != null || stored.alarm() != null)) ? stored : null;
+    }
+
+    /** Return the entity types of this member, in alphabetical order. */
+    List<String> entityTypes() {
+        return this.hub.localMember().application().types().stream().filter(this.hub::isEntityType).sorted().toList();
+    }
+
+    public String id() {
+        return this.config.hubId();
+    }
+
+    public List<ScheduleStatus> schedules(SanitizedValues values) {
+        return ScheduleStatus.of(operations(), this::storedSchedule)
+            .stream()
+            .map((one) -> one.withErrors((error) -> values.error(error, null)))
+            .toList();
+    }
+
+    private CompletableFuture<@Nullable ScheduleState> storedSchedule(ChildRecord row) {
+        return this.hub.storedState(row).<@Nullable ScheduleState>thenApply((stored) -> {
+            byte[] state = StateEnvelope.decode(stored).state();
+            return (state != null) ? this.hub.states().decode(row.key(), row.spec().type(), state, ScheduleState.class)
+                    : null;
+        });
+    }
+
+}

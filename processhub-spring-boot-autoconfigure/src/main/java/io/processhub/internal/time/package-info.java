@@ -1,8 +1,0 @@
-/**
- * The library's only source of time, and its one formula for delays between retries. Work
- * that runs later or repeatedly is a {@link io.processhub.internal.runtime.Job}.
- */
-@NullMarked
-package io.processhub.internal.time;
-
-import org.jspecify.annotations.NullMarked;
