@@ -33,8 +33,8 @@ import io.processhub.internal.core.registry.Registry;
 import io.processhub.internal.core.registry.RegistryView;
 import io.processhub.internal.core.registry.Scoreboard;
 import io.processhub.internal.core.request.LateStarts;
-import io.processhub.internal.core.request.OpenRequests;
 import io.processhub.internal.core.request.PauseRequests;
+import io.processhub.internal.core.request.RequestReconciler;
 import io.processhub.internal.core.request.StartRequestHandler;
 import io.processhub.internal.core.request.StartRequests;
 import io.processhub.internal.core.request.StopRequests;
@@ -96,7 +96,7 @@ final class CoordinatorParts {
 
     final Migration migration;
 
-    final OpenRequests requests;
+    final RequestReconciler requests;
 
     final Reconciler reconciler;
 
@@ -192,7 +192,7 @@ final class CoordinatorParts {
         ClaimReconciler localClaims = new ClaimReconciler(member, this.children, calls, this.quorum, this.roles,
                 this.restarts, this.moveRequests, this.migration, claims, promotions, unfit, decisions,
                 new PausedChildren(member, this.children, this.roles, claims, this.migration));
-        this.requests = new OpenRequests(member, this.registry, this.moveRequests, this.stops, this.lateStarts,
+        this.requests = new RequestReconciler(member, this.registry, this.moveRequests, this.stops, this.lateStarts,
                 this.starts, this.startHandler, this.updates, this.pauses);
         this.reconciler = new Reconciler(member, this.children, this.registry, this.quorum, this.requests, localClaims,
                 this.quarantine, new WorkQueue());

@@ -11,7 +11,7 @@ import io.processhub.internal.core.loop.WorkQueue;
 import io.processhub.internal.core.membership.LocalMember;
 import io.processhub.internal.core.quorum.QuorumProtocol;
 import io.processhub.internal.core.registry.Registry;
-import io.processhub.internal.core.request.OpenRequests;
+import io.processhub.internal.core.request.RequestReconciler;
 import io.processhub.internal.core.start.Quarantine;
 import io.processhub.internal.core.takeover.ClaimReconciler;
 
@@ -22,12 +22,13 @@ import io.processhub.internal.core.takeover.ClaimReconciler;
  * determine when a child is checked.
  * <p>
  * This class takes the queued children in rounds, while the quorum permits decisions. It
- * passes each child to {@link OpenRequests} first, and then to {@link ClaimReconciler}.
+ * passes each child to {@link RequestReconciler} first, and then to
+ * {@link ClaimReconciler}.
  *
  * @param postponed the children to check when this member may make decisions again
  */
 record Reconciler(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum,
-        OpenRequests requests, ClaimReconciler localClaims, Quarantine quarantine, WorkQueue postponed) {
+        RequestReconciler requests, ClaimReconciler localClaims, Quarantine quarantine, WorkQueue postponed) {
 
     /**
      * Reconcile at most one batch of queued children and send the resulting commands.

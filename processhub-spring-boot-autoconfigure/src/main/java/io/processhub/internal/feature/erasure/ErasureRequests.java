@@ -14,7 +14,7 @@ import io.processhub.ErasureSelector;
 import io.processhub.Member;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.cluster.transport.Cluster;
-import io.processhub.internal.cluster.transport.MemberRequests;
+import io.processhub.internal.cluster.transport.RequestCorrelator;
 import io.processhub.internal.core.protocol.ErasureMessage.ErasureRequest;
 import io.processhub.internal.core.protocol.ErasureMessage.ErasureResponse;
 import io.processhub.internal.core.protocol.ErasureMessage.Step;
@@ -39,7 +39,7 @@ public final class ErasureRequests {
 
     private final ErasureHost host;
 
-    private final MemberRequests<ErasureResponse> requests = new MemberRequests<>();
+    private final RequestCorrelator<ErasureResponse> requests = new RequestCorrelator<>();
 
     public ErasureRequests(Cluster cluster, ErasureHost host) {
         this.cluster = cluster;

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.internal.cluster.transport.MemberRequests;
+import io.processhub.internal.cluster.transport.RequestCorrelator;
 import io.processhub.internal.core.key.EntityKeys;
 import io.processhub.internal.core.protocol.LimitMessage.Activity;
 import io.processhub.internal.core.protocol.LimitMessage.Inquiry;
@@ -49,7 +49,7 @@ final class ReceiverActivity {
     /** Until when the last attempt of each type is recent. */
     private final Map<String, Long> advancing = new ConcurrentHashMap<>();
 
-    private final MemberRequests<Activity> inquiries = new MemberRequests<>();
+    private final RequestCorrelator<Activity> inquiries = new RequestCorrelator<>();
 
     private final Receivers receivers;
 

@@ -28,7 +28,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.cluster.records.SortedRecords;
 import io.processhub.internal.cluster.transport.Cluster;
-import io.processhub.internal.cluster.transport.MemberRequests;
+import io.processhub.internal.cluster.transport.RequestCorrelator;
 import io.processhub.internal.core.key.EntityRanges;
 import io.processhub.internal.core.protocol.EntityMessage;
 import io.processhub.internal.core.protocol.Message;
@@ -76,11 +76,11 @@ public final class EntityDirectory {
 
     private final Cluster cluster;
 
-    private final MemberRequests<EntityMessage.EntityRecords> lookups = new MemberRequests<>();
+    private final RequestCorrelator<EntityMessage.EntityRecords> lookups = new RequestCorrelator<>();
 
-    private final MemberRequests<List<ChildHistory>> histories = new MemberRequests<>();
+    private final RequestCorrelator<List<ChildHistory>> histories = new RequestCorrelator<>();
 
-    private final MemberRequests<List<BusyChild>> busiest = new MemberRequests<>();
+    private final RequestCorrelator<List<BusyChild>> busiest = new RequestCorrelator<>();
 
     public EntityDirectory(RangeRules rules, SortedRecords records, LocalRanges ranges, ChildThreads threads,
             EntityEvents events, Cluster cluster) {
@@ -201,7 +201,7 @@ public final class EntityDirectory {
         return this.threads.monitor().busy().busiest(this.rules.self());
     }
 
-    private <R> Map<MemberId, List<R>> askOthers(List<Member> members, MemberRequests<List<R>> requests,
+    private <R> Map<MemberId, List<R>> askOthers(List<Member> members, RequestCorrelator<List<R>> requests,
             BiFunction<String, Long, Message> remote) {
         Map<MemberId, List<R>> found = new ConcurrentHashMap<>();
         CompletableFuture
@@ -216,7 +216,7 @@ public final class EntityDirectory {
         return found;
     }
 
-    private <R> CompletableFuture<R> exchange(MemberRequests<R> requests, MemberId member,
+    private <R> CompletableFuture<R> exchange(RequestCorrelator<R> requests, MemberId member,
             BiFunction<String, Long, Message> remote, Duration timeout, R ifGone) {
         String target = node(member);
         String replyTo = node(this.rules.self());

@@ -8,7 +8,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.internal.execution.child.LeaseDeadline;
-import io.processhub.internal.member.request.Requests;
+import io.processhub.internal.member.request.RequestSubmitter;
 import io.processhub.internal.member.setup.HubSetup;
 import io.processhub.internal.member.view.ChildLocator;
 import io.processhub.internal.member.view.HubView;
@@ -25,8 +25,8 @@ import io.processhub.internal.support.time.MonotonicClock;
  * @param executor runs the callbacks of callers
  * @param firstNumber the exclusive lower bound for the numbers of requests
  */
-public record MemberContext(Member self, HubView view, RequestGate gate, Requests requests, ChildLocator locator,
-        LeaseDeadline lease, InstantSource clock, Scheduler scheduler, BackgroundWork background,
+public record MemberContext(Member self, HubView view, RequestGate gate, RequestSubmitter requests,
+        ChildLocator locator, LeaseDeadline lease, InstantSource clock, Scheduler scheduler, BackgroundWork background,
         ExecutorService executor, long firstNumber) {
 
     public static MemberContext of(HubSetup setup, Member self, HubView view, MonotonicClock clock, long firstNumber) {
@@ -34,7 +34,7 @@ public record MemberContext(Member self, HubView view, RequestGate gate, Request
         ExecutorService executor = Executors
             .newThreadPerTaskExecutor(Threads.virtual("processhub-" + setup.hubId() + "-answer"));
         RequestGate gate = new RequestGate(setup.hubId(), self.id(), view, setup.cluster().isCallOnly());
-        return new MemberContext(self, view, gate, new Requests(setup.hubId(), gate, setup.types(),
+        return new MemberContext(self, view, gate, new RequestSubmitter(setup.hubId(), gate, setup.types(),
                 setup.states().store(), view.records(), executor, view::post),
                 new ChildLocator(self.id(), view, setup.map(), gate),
                 new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration(),

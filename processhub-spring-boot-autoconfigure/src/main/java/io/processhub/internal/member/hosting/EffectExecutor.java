@@ -21,7 +21,7 @@ import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.execution.child.ChildThreads;
 import io.processhub.internal.feature.range.LocalRanges;
 import io.processhub.internal.member.context.MemberContext;
-import io.processhub.internal.member.request.Requests;
+import io.processhub.internal.member.request.RequestSubmitter;
 import io.processhub.internal.member.setup.HubSetup;
 import io.processhub.internal.member.view.HubView;
 import io.processhub.internal.member.view.RequestGate;
@@ -52,7 +52,7 @@ public final class EffectExecutor {
 
     private final RequestGate gate;
 
-    private final Requests requests;
+    private final RequestSubmitter requests;
 
     private final Runnable drained;
 
@@ -67,7 +67,7 @@ public final class EffectExecutor {
     /** The messages that have not been sent yet, by destination node. */
     private final Map<String, List<Message>> outgoing = new LinkedHashMap<>();
 
-    public EffectExecutor(HubSetup setup, MemberContext member, Hosting hosting, Runnable drained) {
+    public EffectExecutor(HubSetup setup, MemberContext member, ChildRuntime hosting, Runnable drained) {
         this.setup = setup;
         this.hubId = setup.hubId();
         this.cluster = setup.cluster();

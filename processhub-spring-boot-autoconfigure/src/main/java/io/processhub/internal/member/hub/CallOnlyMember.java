@@ -12,21 +12,21 @@ import io.processhub.internal.core.protocol.ErasureMessage;
 import io.processhub.internal.core.protocol.LimitMessage;
 import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.core.protocol.VotingMessage;
-import io.processhub.internal.member.hosting.Hosting;
-import io.processhub.internal.member.routing.Calling;
+import io.processhub.internal.member.hosting.ChildRuntime;
+import io.processhub.internal.member.routing.ChildAccess;
 import io.processhub.internal.member.view.RequestGate;
 import io.processhub.internal.member.view.WorkerView;
 import io.processhub.internal.support.time.Polling;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the place of {@link Control} on a member that only calls. It has no coordinator,
- * and keeps a {@link WorkerView} up to date instead. Its listener methods never block.
- * Thread-safe.
+ * Takes the place of {@link WorkerMember} on a member that only calls. It has no
+ * coordinator, and keeps a {@link WorkerView} up to date instead. Its listener methods
+ * never block. Thread-safe.
  *
  * @param lost called with the reason if the cluster is lost permanently
  */
-record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hosting hosting, Calling calling,
+record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, ChildRuntime hosting, ChildAccess calling,
         Erasures erasures, Consumer<String> lost) implements Participation, Cluster.Listener {
 
     @Override

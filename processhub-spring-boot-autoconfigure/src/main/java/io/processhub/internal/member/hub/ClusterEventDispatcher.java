@@ -12,17 +12,18 @@ import io.processhub.internal.core.protocol.LimitMessage;
 import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.member.health.AddressWatch;
 import io.processhub.internal.member.health.StallReports;
-import io.processhub.internal.member.hosting.Hosting;
+import io.processhub.internal.member.hosting.ChildRuntime;
 import io.processhub.internal.member.maintenance.StateMaintenance;
 import io.processhub.internal.member.request.OperatorCommandRouter;
 import io.processhub.internal.member.routing.CallerUpdates;
-import io.processhub.internal.member.routing.Calling;
+import io.processhub.internal.member.routing.ChildAccess;
 import io.processhub.internal.member.view.HubView;
 
 /** Routes the messages and membership changes of the cluster. Never blocks. */
 record ClusterEventDispatcher(HubView view, OperatorCommandRouter operatorCommands, StallReports stalls,
-        Hosting hosting, Calling calling, StateMaintenance states, SourceRefreshes refreshes, CallerUpdates callers,
-        Erasures erasures, AddressWatch address, Consumer<String> lost) implements Cluster.Listener {
+        ChildRuntime hosting, ChildAccess calling, StateMaintenance states, SourceRefreshes refreshes,
+        CallerUpdates callers, Erasures erasures, AddressWatch address,
+        Consumer<String> lost) implements Cluster.Listener {
 
     @Override
     public void anyNodeChanged(String self, List<String> nodes) {

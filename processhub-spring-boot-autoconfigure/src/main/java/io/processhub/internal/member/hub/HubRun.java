@@ -17,10 +17,10 @@ import io.processhub.internal.execution.call.HubCalls;
 import io.processhub.internal.member.context.MemberContext;
 import io.processhub.internal.member.health.AddressWatch;
 import io.processhub.internal.member.health.Vitals;
-import io.processhub.internal.member.hosting.Hosting;
-import io.processhub.internal.member.loop.Coordination;
-import io.processhub.internal.member.request.Requests;
-import io.processhub.internal.member.routing.Calling;
+import io.processhub.internal.member.hosting.ChildRuntime;
+import io.processhub.internal.member.loop.CoordinatorView;
+import io.processhub.internal.member.request.RequestSubmitter;
+import io.processhub.internal.member.routing.ChildAccess;
 import io.processhub.internal.member.setup.HubSetup;
 import io.processhub.internal.member.view.HubView;
 import io.processhub.internal.member.view.RequestGate;
@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 
 /**
  * A hub on this member, from one start to the next stop. Restarting the hub creates a new
- * instance, which has a new boot ID. It only assembles the parts: {@link Hosting},
- * {@link Calling}, and either {@link Control} or {@link CallOnlyMember}, and their
- * {@link PeriodicWork}. Can be started once and stopped once. Thread-safe.
+ * instance, which has a new boot ID. It only assembles the parts: {@link ChildRuntime},
+ * {@link ChildAccess}, and either {@link WorkerMember} or {@link CallOnlyMember}, and
+ * their {@link PeriodicWork}. Can be started once and stopped once. Thread-safe.
  */
 final class HubRun {
 
@@ -47,9 +47,9 @@ final class HubRun {
 
     private final MemberContext member;
 
-    private final Hosting hosting;
+    private final ChildRuntime hosting;
 
-    private final Calling calling;
+    private final ChildAccess calling;
 
     private final Participation participation;
 
@@ -73,17 +73,17 @@ final class HubRun {
         // Members compare each other's timestamps in epochs and in records.
         MonotonicClock clock = new MonotonicClock(setup.cluster().time());
         HubView view = setup.cluster().isCallOnly() ? new WorkerView(setup, self)
-                : Coordination.of(setup, self, clock, firstNumber);
+                : CoordinatorView.of(setup, self, clock, firstNumber);
         this.setup = setup;
         this.member = MemberContext.of(setup, self, view, clock, firstNumber);
-        this.calling = Calling.of(setup, this.member);
-        this.hosting = new Hosting(setup, this.member, this.calling);
+        this.calling = ChildAccess.of(setup, this.member);
+        this.hosting = new ChildRuntime(setup, this.member, this.calling);
         this.work = new PeriodicWork(setup, this.member, this.hosting, this.calling);
         this.erasures = new Erasures(this, setup, this.work.entities());
         this.onLost = onLost;
         this.address = new AddressWatch(setup, this.member, this::end);
-        this.participation = (view instanceof Coordination coordination)
-                ? new Control(setup, this.member, coordination, this.hosting, this.calling, this.work, refreshes,
+        this.participation = (view instanceof CoordinatorView coordination)
+                ? new WorkerMember(setup, this.member, coordination, this.hosting, this.calling, this.work, refreshes,
                         this.erasures, this.address, this::end)
                 : new CallOnlyMember(setup.cluster(), gate(), (WorkerView) view, this.hosting, this.calling,
                         this.erasures, this::end);
@@ -150,15 +150,15 @@ final class HubRun {
         return this.member.gate();
     }
 
-    Requests requests() {
+    RequestSubmitter requests() {
         return this.member.requests();
     }
 
-    Hosting hosting() {
+    ChildRuntime hosting() {
         return this.hosting;
     }
 
-    Calling calling() {
+    ChildAccess calling() {
         return this.calling;
     }
 
@@ -175,12 +175,12 @@ final class HubRun {
     }
 
     /** Return the control part, which a member that only calls lacks. */
-    Optional<Control> control() {
-        return (this.participation instanceof Control control) ? Optional.of(control) : Optional.empty();
+    Optional<WorkerMember> control() {
+        return (this.participation instanceof WorkerMember control) ? Optional.of(control) : Optional.empty();
     }
 
     /** Return the control part, or throw if this member only calls. */
-    Control requireControl() {
+    WorkerMember requireControl() {
         gate().requireWorker();
         return control().orElseThrow();
     }
@@ -210,10 +210,10 @@ final class HubRun {
     }
 
     Vitals vitals() {
-        Optional<HubCoordinator> coordinator = control().map(Control::coordinator);
+        Optional<HubCoordinator> coordinator = control().map(WorkerMember::coordinator);
         Map<String, Integer> stalled = new LinkedHashMap<>();
         coordinator.ifPresent((own) -> own.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count)));
-        return new Vitals(control().map(Control::loopLag).orElse(Duration.ZERO), this.member.lease().remaining(),
+        return new Vitals(control().map(WorkerMember::loopLag).orElse(Duration.ZERO), this.member.lease().remaining(),
                 coordinator.map((own) -> own.registry().synchronizer().repairs()).orElse(0L),
                 coordinator.map(HubCoordinator::arbiterFailure).orElse(null), this.setup.isArbitrated(), stalled,
                 this.setup.states().store().durableWrites(), this.work.alarms(), this.work.backlog(),

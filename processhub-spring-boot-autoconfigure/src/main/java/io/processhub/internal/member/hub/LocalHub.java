@@ -63,10 +63,10 @@ import io.processhub.internal.feature.erasure.ErasureScope;
 import io.processhub.internal.feature.message.MessageDelivery;
 import io.processhub.internal.feature.source.ChildSources;
 import io.processhub.internal.member.health.Vitals;
-import io.processhub.internal.member.loop.Coordination;
+import io.processhub.internal.member.loop.CoordinatorView;
 import io.processhub.internal.member.request.EntityRequests;
 import io.processhub.internal.member.request.OperatorCommandRouter;
-import io.processhub.internal.member.request.Requests;
+import io.processhub.internal.member.request.RequestSubmitter;
 import io.processhub.internal.member.request.StatusOverlayRegistry;
 import io.processhub.internal.member.routing.ChildLookups;
 import io.processhub.internal.member.setup.HubSetup;
@@ -308,7 +308,7 @@ public final class LocalHub implements Hub {
     public CompletableFuture<StopResult> stop(List<ChildKey> keys) {
         EntityRequests requests = this.run.hosting().entityRequests();
         requests.locator().gate().requireChanges();
-        CompletableFuture<StopResult> result = order().stop(keys, Requests.TIMEOUT, () -> requests.stop(keys));
+        CompletableFuture<StopResult> result = order().stop(keys, RequestSubmitter.TIMEOUT, () -> requests.stop(keys));
         return guard(result, keys::contains, "stop()");
     }
 
@@ -582,7 +582,7 @@ public final class LocalHub implements Hub {
      * joined, and that have not worked here.
      */
     public Set<String> untriedTypes() {
-        return (this.run.view() instanceof Coordination worker) ? worker.coordinator().untriedTypes() : Set.of();
+        return (this.run.view() instanceof CoordinatorView worker) ? worker.coordinator().untriedTypes() : Set.of();
     }
 
     /**
@@ -622,7 +622,7 @@ public final class LocalHub implements Hub {
      * result is empty on a member that only calls, which does not know the voters.
      */
     public Optional<Boolean> isQuorumAfterLeave(int remaining) {
-        return (this.run.view() instanceof Coordination worker)
+        return (this.run.view() instanceof CoordinatorView worker)
                 ? Optional.of(worker.coordinator().isQuorumAfterLeave(remaining)) : Optional.empty();
     }
 
@@ -661,7 +661,7 @@ public final class LocalHub implements Hub {
      * one.
      */
     public boolean hasLoadedRegistry() {
-        return this.run.control().map(Control::hasScannedRegistry).orElse(true);
+        return this.run.control().map(WorkerMember::hasScannedRegistry).orElse(true);
     }
 
     /**

@@ -6,7 +6,7 @@ import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /** How a member takes part in the hub: as a worker, or by only calling. */
-sealed interface Participation permits Control, CallOnlyMember {
+sealed interface Participation permits WorkerMember, CallOnlyMember {
 
     /**
      * How long startup waits for a copy of the registry. This is longer than the request

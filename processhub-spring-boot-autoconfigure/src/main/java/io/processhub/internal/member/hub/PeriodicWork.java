@@ -32,7 +32,7 @@ import io.processhub.internal.member.health.LoadMeter;
 import io.processhub.internal.member.health.PauseLog;
 import io.processhub.internal.member.health.StallReports;
 import io.processhub.internal.member.health.WorkProgress;
-import io.processhub.internal.member.hosting.Hosting;
+import io.processhub.internal.member.hosting.ChildRuntime;
 import io.processhub.internal.member.maintenance.DatabaseMaintenance;
 import io.processhub.internal.member.maintenance.MapMeasurement;
 import io.processhub.internal.member.maintenance.PassivatedEntityLoss;
@@ -41,7 +41,7 @@ import io.processhub.internal.member.maintenance.ScheduleReconciler;
 import io.processhub.internal.member.maintenance.StateMaintenance;
 import io.processhub.internal.member.request.EntityRequests;
 import io.processhub.internal.member.routing.CallerUpdates;
-import io.processhub.internal.member.routing.Calling;
+import io.processhub.internal.member.routing.ChildAccess;
 import io.processhub.internal.member.setup.HubSetup;
 import io.processhub.internal.member.view.HubView;
 import io.processhub.internal.member.view.WorkerView;
@@ -70,9 +70,9 @@ final class PeriodicWork {
 
     private final MemberContext member;
 
-    private final Hosting hosting;
+    private final ChildRuntime hosting;
 
-    private final Calling calling;
+    private final ChildAccess calling;
 
     private final ChildHost host;
 
@@ -109,7 +109,7 @@ final class PeriodicWork {
 
     private volatile boolean stopped;
 
-    PeriodicWork(HubSetup setup, MemberContext member, Hosting hosting, Calling calling) {
+    PeriodicWork(HubSetup setup, MemberContext member, ChildRuntime hosting, ChildAccess calling) {
         this.setup = setup;
         this.member = member;
         this.hosting = hosting;

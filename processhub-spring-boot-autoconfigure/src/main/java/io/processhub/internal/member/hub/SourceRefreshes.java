@@ -15,7 +15,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Member;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.cluster.transport.Cluster;
-import io.processhub.internal.cluster.transport.MemberRequests;
+import io.processhub.internal.cluster.transport.RequestCorrelator;
 import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.feature.source.ChildSources;
 import io.processhub.internal.support.thread.Threads;
@@ -40,7 +40,7 @@ final class SourceRefreshes {
 
     private final Supplier<@Nullable ChildSources> sources;
 
-    private final MemberRequests<Message.SourcePolled> requests = new MemberRequests<>();
+    private final RequestCorrelator<Message.SourcePolled> requests = new RequestCorrelator<>();
 
     SourceRefreshes(LocalHub hub, Cluster cluster, Supplier<@Nullable ChildSources> sources) {
         this.hub = hub;

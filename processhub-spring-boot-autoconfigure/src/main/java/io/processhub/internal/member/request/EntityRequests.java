@@ -37,8 +37,8 @@ import io.processhub.internal.support.thread.Threads;
 /**
  * Activates entities, and applies the requests for a child to an entity. Thread-safe.
  */
-public record EntityRequests(ChildLocator locator, Requests requests, LocalRanges ranges, EntityDirectory directory,
-        Reactivation reactivation, EntityStarts starts) {
+public record EntityRequests(ChildLocator locator, RequestSubmitter requests, LocalRanges ranges,
+        EntityDirectory directory, Reactivation reactivation, EntityStarts starts) {
 
     private static final Executor THREADS = Threads.virtual("processhub-answer")::start;
 

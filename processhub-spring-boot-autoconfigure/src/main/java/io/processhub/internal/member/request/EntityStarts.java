@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param starts the requests in flight, which the entities of a range share
  */
-public record EntityStarts(Requests requests, Map<ChildKey, CompletableFuture<StartResult>> starts) {
+public record EntityStarts(RequestSubmitter requests, Map<ChildKey, CompletableFuture<StartResult>> starts) {
 
     /**
      * Start the range of an entity.

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What this member knows about the hub. A worker has it from its coordinator
- * ({@code Coordination}), and a member that only calls from the workers
+ * ({@code CoordinatorView}), and a member that only calls from the workers
  * ({@link WorkerView}). The defaults describe the latter. Thread-safe.
  */
 public interface HubView extends ChildSources.Coordinator {

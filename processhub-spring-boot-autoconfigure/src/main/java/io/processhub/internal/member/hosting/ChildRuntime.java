@@ -37,7 +37,7 @@ import io.processhub.internal.member.context.MemberContext;
 import io.processhub.internal.member.request.EntityRequests;
 import io.processhub.internal.member.request.EntityStarts;
 import io.processhub.internal.member.request.StatusOverlayRegistry;
-import io.processhub.internal.member.routing.Calling;
+import io.processhub.internal.member.routing.ChildAccess;
 import io.processhub.internal.member.setup.HubSetup;
 import io.processhub.internal.member.view.ChildLocator;
 import io.processhub.internal.member.view.GuardedStrategies;
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * calls and messages that arrive for them. On a member that only calls, it stays empty,
  * but passes lookups and messages on to the workers. Thread-safe.
  */
-public final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.View {
+public final class ChildRuntime implements IncomingCalls.Mailboxes, Receivers.Host, Members.View {
 
     private final HubSetup setup;
 
@@ -77,7 +77,7 @@ public final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, M
     private final StatusOverlayRegistry registry;
 
     /** Create the part without children. */
-    public Hosting(HubSetup setup, MemberContext member, Calling calling) {
+    public ChildRuntime(HubSetup setup, MemberContext member, ChildAccess calling) {
         this.setup = setup;
         this.member = member;
         this.calls = calling.calls();

@@ -25,7 +25,7 @@ import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.registry.RegistryView;
 import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.internal.core.settings.LeaseSettings;
-import io.processhub.internal.member.loop.Coordination;
+import io.processhub.internal.member.loop.CoordinatorView;
 import io.processhub.internal.member.loop.HubLoop;
 import io.processhub.internal.member.loop.VoterFile;
 import io.processhub.internal.member.view.RequestGate;
@@ -44,7 +44,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the rollback of a batch in which one child fails and the other starts. */
 @Tag("supervision")
-class RequestsTest {
+class RequestSubmitterTest {
 
     private static final ChildKey GOOD = ChildKey.of("good");
 
@@ -64,12 +64,12 @@ class RequestsTest {
             new Member(SELF, "node-a", "a"), this.view, (kind) -> true, 0);
 
     private final RequestGate gate = new RequestGate("hub", SELF,
-            new Coordination(this.coordinator, new HubLoop("hub", this.coordinator, InstantSource.system()),
+            new CoordinatorView(this.coordinator, new HubLoop("hub", this.coordinator, InstantSource.system()),
                     new Ownership(new ConsistentHashing(), new Singularity(), this.view, (_) -> 0),
                     new VoterFile("hub", SELF, false)),
             false);
 
-    private final Requests requests = new Requests("hub", this.gate, new TestChildTypes(),
+    private final RequestSubmitter requests = new RequestSubmitter("hub", this.gate, new TestChildTypes(),
             new HubStores(new MemoryStateStore()), this.view, Runnable::run, this.signals::add);
 
     @BeforeEach

@@ -14,13 +14,13 @@ import io.processhub.internal.feature.message.limit.MessageLimits;
 import io.processhub.internal.member.context.MemberContext;
 import io.processhub.internal.member.health.AddressWatch;
 import io.processhub.internal.member.health.StallReports;
+import io.processhub.internal.member.hosting.ChildRuntime;
 import io.processhub.internal.member.hosting.Departure;
 import io.processhub.internal.member.hosting.EffectExecutor;
-import io.processhub.internal.member.hosting.Hosting;
-import io.processhub.internal.member.loop.Coordination;
+import io.processhub.internal.member.loop.CoordinatorView;
 import io.processhub.internal.member.request.OperatorCommandRouter;
 import io.processhub.internal.member.routing.CallerUpdates;
-import io.processhub.internal.member.routing.Calling;
+import io.processhub.internal.member.routing.ChildAccess;
 import io.processhub.internal.member.setup.HubSetup;
 import io.processhub.internal.member.view.RequestGate;
 import io.processhub.internal.support.logging.EscapingLogger;
@@ -30,11 +30,11 @@ import org.slf4j.Logger;
 
 /**
  * The part of a worker that decides: it runs the coordinator, executes its actions on
- * {@link Hosting}, and takes the member into and out of the hub. Thread-safe.
+ * {@link ChildRuntime}, and takes the member into and out of the hub. Thread-safe.
  */
-final class Control implements Participation {
+final class WorkerMember implements Participation {
 
-    private static final Logger log = EscapingLogger.of(Control.class);
+    private static final Logger log = EscapingLogger.of(WorkerMember.class);
 
     /** How long startup waits for the handshake with the other members. */
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMillis(500);
@@ -43,9 +43,9 @@ final class Control implements Participation {
 
     private final MemberContext member;
 
-    private final Coordination coordination;
+    private final CoordinatorView coordination;
 
-    private final Hosting hosting;
+    private final ChildRuntime hosting;
 
     private final ClusterEventDispatcher dispatcher;
 
@@ -69,8 +69,8 @@ final class Control implements Participation {
      * Create an instance that has not started.
      * @param lost called with the reason if the cluster is lost permanently
      */
-    Control(HubSetup setup, MemberContext member, Coordination coordination, Hosting hosting, Calling calling,
-            PeriodicWork work, SourceRefreshes refreshes, Erasures erasures, AddressWatch address,
+    WorkerMember(HubSetup setup, MemberContext member, CoordinatorView coordination, ChildRuntime hosting,
+            ChildAccess calling, PeriodicWork work, SourceRefreshes refreshes, Erasures erasures, AddressWatch address,
             Consumer<String> lost) {
         this.setup = setup;
         this.member = member;

@@ -18,7 +18,7 @@ import io.processhub.internal.support.thread.Scheduler;
  *
  * @param <R> the type of the responses
  */
-public final class MemberRequests<R> {
+public final class RequestCorrelator<R> {
 
     private static final Duration RESEND_INTERVAL = Duration.ofSeconds(1);
 

@@ -23,10 +23,10 @@ import io.processhub.internal.member.view.HubView;
 import org.jspecify.annotations.Nullable;
 
 /** A worker's coordinator, as seen from outside its event loop. */
-public record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership ownership,
+public record CoordinatorView(HubCoordinator coordinator, HubLoop loop, Ownership ownership,
         VoterFile voterFile) implements HubView {
 
-    public static Coordination of(HubSetup setup, Member self, InstantSource clock, long firstNumber) {
+    public static CoordinatorView of(HubSetup setup, Member self, InstantSource clock, long firstNumber) {
         RegistryView records = new RegistryView();
         SharedSettings shared = setup.settings()
             .shared()
@@ -34,7 +34,7 @@ public record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership o
         HubCoordinator coordinator = new HubCoordinator(setup.settings().with(shared), self, records,
                 setup.listener()::wants, firstNumber);
         GuardedStrategies strategies = new GuardedStrategies(coordinator.effectiveSettings());
-        return new Coordination(coordinator, new HubLoop(setup.hubId(), coordinator, clock),
+        return new CoordinatorView(coordinator, new HubLoop(setup.hubId(), coordinator, clock),
                 new Ownership(strategies, strategies, records, coordinator::load),
                 new VoterFile(setup.hubId(), self.id(), setup.isArbitrated()));
     }

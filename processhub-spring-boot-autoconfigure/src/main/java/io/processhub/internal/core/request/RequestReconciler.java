@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Advances the unfinished requests to move, stop, start, update or pause a child, in the
  * order of their precedence.
  */
-public record OpenRequests(LocalMember member, Registry registry, MoveRequests moves, StopRequests stops,
+public record RequestReconciler(LocalMember member, Registry registry, MoveRequests moves, StopRequests stops,
         LateStarts lateStarts, StartRequests starts, StartRequestHandler startHandler, UpdateRequests updates,
         PauseRequests pauses) {
 

@@ -12,11 +12,12 @@ import io.processhub.internal.member.setup.HubSetup;
 /**
  * The part of a member that reaches children wherever they run: calls and watches. It
  * works as long as the member listens to the cluster. It does not depend on
- * {@code Hosting}, which registers as the receiver of calls. Thread-safe.
+ * {@code ChildRuntime}, which registers as the receiver of calls. Thread-safe.
  */
-public record Calling(HubCalls calls, EntityStarts starts, ProgressBoard progress, WatchNotifications notifications) {
+public record ChildAccess(HubCalls calls, EntityStarts starts, ProgressBoard progress,
+        WatchNotifications notifications) {
 
-    public static Calling of(HubSetup setup, MemberContext member) {
+    public static ChildAccess of(HubSetup setup, MemberContext member) {
         EntityStarts starts = new EntityStarts(member.requests(), new ConcurrentHashMap<>());
         HubCalls calls = new HubCalls(setup.hubId(), new MemberRoutes(setup, member, starts), setup.types().json(),
                 setup.cluster(), member.executor(), member.gate()::requireCalls, setup.observer(), member.firstNumber(),
@@ -24,7 +25,7 @@ public record Calling(HubCalls calls, EntityStarts starts, ProgressBoard progres
         ProgressBoard progress = new ProgressBoard(setup.types().json());
         WatchNotifications notifications = new WatchNotifications(setup.watches(), setup.cluster(), progress);
         progress.onChange(notifications::progressed);
-        return new Calling(calls, starts, progress, notifications);
+        return new ChildAccess(calls, starts, progress, notifications);
     }
 
 }

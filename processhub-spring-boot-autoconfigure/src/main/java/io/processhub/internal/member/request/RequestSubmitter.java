@@ -45,7 +45,7 @@ import org.slf4j.Logger;
  *
  * @param moves the pending moves, whose result is the reason for a failure, if any
  */
-public record Requests(String hubId, RequestGate gate, ChildTypes types, HubStores stores, RegistryView view,
+public record RequestSubmitter(String hubId, RequestGate gate, ChildTypes types, HubStores stores, RegistryView view,
         Consumer<CoordinatorInput> loop, PendingFutures<StartResult> starts, PendingFutures<StopResult> stops,
         PendingFutures<UpdateResult> updates, PendingFutures<Optional<String>> moves) {
 
@@ -60,13 +60,13 @@ public record Requests(String hubId, RequestGate gate, ChildTypes types, HubStor
     /** The maximum number of children listed in a log message. */
     private static final int MAX_LISTED = 20;
 
-    private static final Logger log = EscapingLogger.of(Requests.class);
+    private static final Logger log = EscapingLogger.of(RequestSubmitter.class);
 
     /**
      * Create an instance without pending requests.
      * @param executor completes the futures, and so runs the callers' callbacks
      */
-    public Requests(String hubId, RequestGate gate, ChildTypes types, HubStores stores, RegistryView view,
+    public RequestSubmitter(String hubId, RequestGate gate, ChildTypes types, HubStores stores, RegistryView view,
             Executor executor, Consumer<CoordinatorInput> loop) {
         this(hubId, gate, types, stores, view, loop, new PendingFutures<>(executor), new PendingFutures<>(executor),
                 new PendingFutures<>(executor), new PendingFutures<>(executor));
