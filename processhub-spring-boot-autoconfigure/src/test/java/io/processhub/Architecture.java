@@ -8,9 +8,7 @@ import java.lang.classfile.instruction.MonitorInstruction;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -21,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 
 import com.hazelcast.instance.EndpointQualifier;
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -31,6 +30,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
@@ -46,6 +46,7 @@ import io.processhub.internal.feature.range.RangeRules;
 import io.processhub.internal.storage.state.StateJournal;
 import io.processhub.internal.support.background.AdmissionPolicy;
 import io.processhub.internal.support.logging.EscapingLogger;
+import io.processhub.internal.support.size.LazyCollections;
 import io.processhub.internal.support.time.Polling;
 import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.NullMarked;
@@ -66,16 +67,19 @@ final class Architecture {
 
     static final String ROOT = "io.processhub";
 
-    private static final List<String> DECISIONS = List.of("distribution", "redundancy", "migration", "synchronization",
-            "partition", "restart");
+    /** Maps an API package to the package under {@code internal} that it counts as. */
+    private static final Map<String, String> COUNTERPARTS = Map.of(
+            "(distribution|redundancy|migration|synchronization|partition|restart)", "core.$1", "runtime",
+            "cluster.runtime", "durability", "storage.jdbc", "(actuate|autoconfigure|cloud|test)", "spring.$1");
 
     /** The other packages that each package may use. The root package is "". */
-    static final Map<String, List<String>> TABLE = table();
+    static final Map<String, List<String>> TABLE = AllowedDependencies.table();
 
     /**
      * The optional features that the table allows in {@code child} or {@code mailbox}.
      */
-    private static final List<String> FEATURES = List.of("entity", "handover", "progress");
+    private static final List<String> FEATURES = List.of("execution.entity", "execution.handover",
+            "execution.progress");
 
     /**
      * Which class in {@code child} or {@code mailbox} uses which class of a feature.
@@ -100,89 +104,22 @@ final class Architecture {
     private Architecture() {
     }
 
-    private static Map<String, List<String>> table() {
-        Map<String, List<String>> table = new LinkedHashMap<>();
-        table.put("", List.of());
-        table.put("time", List.of());
-        table.put("size", List.of());
-        DECISIONS.forEach((name) -> table.put(name, List.of("")));
-        table.put("protocol", List.of("", "distribution", "restart"));
-        table.put("quorum", List.of("", "protocol"));
-        table.put("registry", List.of("", "distribution", "protocol", "quorum"));
-        table.put("coordination", with(DECISIONS, "", "protocol", "quorum", "registry"));
-        table.put("logging", List.of(""));
-        table.put("runtime", List.of("", "protocol", "registry", "logging"));
-        table.put("json", List.of(""));
-        table.put("store", List.of("", "protocol", "runtime", "json"));
-        table.put("progress", List.of("", "protocol", "logging", "json"));
-        table.put("monitor", List.of("", "protocol", "runtime"));
-        table.put("chain", List.of("", "runtime", "monitor"));
-        table.put("type", List.of("", "protocol", "runtime", "json", "chain"));
-        table.put("state", List.of("", "protocol", "runtime", "store", "json"));
-        table.put("event", List.of("", "runtime"));
-        table.put("transaction", List.of("", "protocol", "runtime", "store", "json", "type", "state"));
-        table.put("handover", with(table.get("transaction"), "transaction"));
-        table.put("query", with(table.get("transaction"), "progress", "handover"));
-        table.put("mailbox", with(table.get("transaction"), "progress", "monitor", "chain", "transaction"));
-        table.put("entity", with(table.get("mailbox"), "registry", "mailbox", "query"));
-        table.put("message.limit", List.of("", "protocol", "runtime", "store", "state", "mailbox"));
-        table.put("message", with(table.get("entity"), "entity", "message.limit"));
-        table.put("child", with(table.get("mailbox"), "restart", "handover", "mailbox", "entity"));
-        table.put("range", with(table.get("child"), "registry", "event", "child"));
-        table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "transaction", "mailbox"));
-        table.put("source", List.of("", "protocol", "runtime", "chain", "type", "event"));
-        table.put("erasure",
-                List.of("", "protocol", "runtime", "store", "json", "type", "state", "mailbox", "entity", "message"));
-        table.put("hub",
-                with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "store", "json", "type", "state",
-                        "event", "monitor", "transaction", "mailbox", "entity", "message", "message.limit", "query",
-                        "child", "range", "call", "source", "progress", "erasure"));
-        table.put("hazelcast.wire", List.of("", "protocol", "runtime", "store"));
-        table.put("hazelcast.tls", List.of("", "runtime"));
-        table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "store", "hazelcast.wire", "hazelcast.tls"));
-        table.put("hazelcast.map",
-                List.of("", "protocol", "registry", "runtime", "store", "hazelcast.wire", "hazelcast.bridge"));
-        table.put("hazelcast.recovery", List.of("protocol", "runtime", "hazelcast.bridge"));
-        table.put("hazelcast.delivery",
-                List.of("", "protocol", "runtime", "hazelcast.wire", "hazelcast.bridge", "hazelcast.recovery"));
-        table.put("hazelcast", List.of("", "runtime", "store", "hazelcast.wire", "hazelcast.tls", "hazelcast.bridge",
-                "hazelcast.map", "hazelcast.delivery", "hazelcast.recovery"));
-        table.put("store.jdbc.dialect", List.of("", "runtime", "store"));
-        table.put("store.jdbc.session", List.of("protocol", "runtime", "store.jdbc.dialect"));
-        table.put("store.jdbc.reserve", List.of("runtime"));
-        table.put("store.jdbc",
-                List.of("", "protocol", "runtime", "store", "store.jdbc.dialect", "store.jdbc.session"));
-        table.put("cloud", List.of("", "runtime", "hub"));
-        table.put("schedule", List.of("", "protocol", "runtime", "store", "type", "monitor", "chain", "hub"));
-        table.put("metrics", List.of("", "restart", "protocol", "runtime", "store", "type", "state", "monitor",
-                "mailbox", "entity", "message", "message.limit", "hub", "schedule"));
-        table.put("actuate", List.of("", "restart", "runtime", "store", "state", "protocol", "monitor", "mailbox",
-                "entity", "message", "message.limit", "query", "hub", "schedule", "metrics"));
-        table.replaceAll((_, used) -> used.contains("runtime") ? with(used, "logging") : used);
-        table.replaceAll((name, used) -> Set.of("", "time", "size").contains(name) ? used : with(used, "time", "size"));
-        table.put("autoconfigure.properties", List.copyOf(table.keySet()));
-        table.put("autoconfigure", List.copyOf(table.keySet()));
-        table.put("test", List.copyOf(table.keySet()));
-        return table;
-    }
-
-    private static List<String> with(List<String> some, String... more) {
-        List<String> all = new ArrayList<>(List.of(more));
-        all.addAll(some);
-        return List.copyOf(all);
-    }
-
     static String packageName(String name) {
         return name.isEmpty() ? ROOT : ROOT + "." + name;
     }
 
     /** An API package and its counterpart under {@code internal} form one module. */
     static String moduleOf(JavaClass type) {
-        return type.getPackageName().replace(ROOT + ".internal", ROOT).replace(".durability", ".store.jdbc");
+        String name = type.getPackageName();
+        for (Map.Entry<String, String> counterpart : COUNTERPARTS.entrySet()) {
+            name = name.replaceFirst("^" + packageName(counterpart.getKey()) + "$",
+                    packageName(counterpart.getValue()));
+        }
+        return name.replace(ROOT + ".internal", ROOT);
     }
 
     private static DescribedPredicate<JavaClass> under(String name) {
-        return resideInAnyPackage(packageName(name + ".."), packageName("internal." + name + ".."));
+        return describe("under " + name, (type) -> (moduleOf(type) + ".").startsWith(packageName(name) + "."));
     }
 
     private static DescribedPredicate<JavaClass> in(List<String> names) {
@@ -192,25 +129,39 @@ final class Architecture {
 
     /** Classes that must not use frameworks, threads, clocks or randomness. */
     private static DescribedPredicate<JavaClass> pure() {
-        return in(with(DECISIONS, "", "protocol", "quorum", "registry", "coordination"))
+        return in(List.of("")).or(under("core"))
             .or(belongToAnyOf(CallTransaction.class, StateJournal.class, DeliveryRules.class, MessageWait.class,
-                    AdmissionPolicy.class, HostedRange.class, RangeRules.class))
+                    AdmissionPolicy.class, HostedRange.class, RangeRules.class, LazyCollections.class))
             .and(not(belongToAnyOf(HubProcess.class, HubEntity.class, CurrentChild.class)))
             .as("pure classes");
     }
 
+    /** A layer must not use the layers that follow it in the list. */
+    static ArchRule layersUseOnlyEarlierOnes(List<String> layers) {
+        return CompositeArchRule
+            .of(IntStream.range(1, layers.size())
+                .mapToObj((index) -> noClasses().that(underAny(layers.subList(0, index)).or(in(List.of(""))))
+                    .should()
+                    .dependOnClassesThat(under(layers.get(index))))
+                .toList())
+            .as("each layer uses only earlier ones");
+    }
+
+    private static DescribedPredicate<JavaClass> underAny(List<String> names) {
+        return DescribedPredicate.or(names.stream().map(Architecture::under).toList());
+    }
+
     static ArchRule dependenciesOf(String name) {
-        List<String> upward = with(TABLE.getOrDefault(name, List.of()), name);
         return noClasses().that(in(List.of(name)))
             .should()
-            .dependOnClassesThat(resideInAPackage(ROOT + "..").and(not(in(upward))))
+            .dependOnClassesThat(resideInAPackage(ROOT + "..").and(not(in(TABLE.get(name)).or(in(List.of(name))))))
             .allowEmptyShould(true)
             .as("the package table allows all dependencies of " + packageName(name));
     }
 
     /** Return the actual dependencies, in the form of {@link #FEATURE_USES}. */
     static List<String> featureUses(JavaClasses classes) {
-        return classes.that(in(List.of("child", "mailbox")))
+        return classes.that(in(List.of("execution.child", "execution.mailbox")))
             .stream()
             .flatMap((type) -> type.getDirectDependenciesFromSelf().stream())
             .filter((use) -> in(FEATURES).test(use.getTargetClass()))
@@ -244,7 +195,8 @@ final class Architecture {
 
     static ArchRule hazelcastStaysInItsPackage() {
         return noClasses()
-            .that(not(under("hazelcast").or(under("autoconfigure")).or(in(List.of("cloud", "metrics", "test")))))
+            .that(not(under("hazelcast").or(under("spring.autoconfigure"))
+                .or(in(List.of("spring.cloud", "spring.metrics", "spring.test")))))
             .should()
             .dependOnClassesThat(resideInAPackage("com.hazelcast.."));
     }
@@ -259,7 +211,7 @@ final class Architecture {
     }
 
     static ArchRule testLibrariesStayInThePackageForTests() {
-        return noClasses().that(not(in(List.of("test"))))
+        return noClasses().that(not(in(List.of("spring.test"))))
             .should()
             .dependOnClassesThat(resideInAnyPackage("org.springframework.test..", "org.springframework.boot.test..",
                     "org.junit..", "org.assertj..", "org.awaitility.."));
@@ -362,8 +314,8 @@ final class Architecture {
      */
     static ArchRule applicationCodeRunsOnIsolatedThreads() {
         return noClasses()
-            .that(in(List.of("child", "mailbox", "handover", "transaction", "entity", "message", "message.limit",
-                    "call", "event", "source", "state", "store", "type", "hub")))
+            .that(underAny(List.of("execution", "feature", "member", "storage.state", "storage.store"))
+                .and(not(under("execution.monitor"))))
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(
                     describe("a factory method of Thread", (target) -> target.getOwner().isEquivalentTo(Thread.class)
@@ -406,7 +358,7 @@ final class Architecture {
     static ArchRule hazelcastIsNamedWhereItIs() {
         return classes().that()
             .haveSimpleNameStartingWith("Hazelcast")
-            .should(ArchCondition.from(under("hazelcast").or(under("autoconfigure"))));
+            .should(ArchCondition.from(under("hazelcast").or(under("spring.autoconfigure"))));
     }
 
     private record Packages() implements SliceAssignment {

@@ -1,5 +1,6 @@
 package io.processhub;
 
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -9,6 +10,7 @@ import java.util.stream.Stream;
 import com.hazelcast.core.HazelcastInstance;
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
@@ -30,6 +32,10 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 @Tag("extended")
 class ArchitectureTest {
 
+    /** The packages of {@code internal}. Each may use only those before it. */
+    private static final List<String> LAYERS = List.of("support", "core", "cluster", "storage", "execution", "feature",
+            "member", "hazelcast", "spring");
+
     private static final JavaClasses CLASSES = importing(
             (importer) -> importer.withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .importPackages(Architecture.ROOT));
@@ -46,12 +52,27 @@ class ArchitectureTest {
     }
 
     @Test
+    void layersUseOnlyEarlierOnes() {
+        Architecture.layersUseOnlyEarlierOnes(LAYERS).check(CLASSES);
+    }
+
+    @Test
+    void everyInternalPackageBelongsToALayer() {
+        assertThat(CLASSES.getPackage(Architecture.ROOT + ".internal").getSubpackages())
+            .map(JavaPackage::getRelativeName)
+            .hasSameElementsAs(LAYERS);
+    }
+
+    @Test
     void everyPackageStandsInTheTable() {
         Set<String> known = Architecture.TABLE.keySet()
             .stream()
             .map(Architecture::packageName)
             .collect(Collectors.toSet());
-        Set<String> found = CLASSES.stream().map(Architecture::moduleOf).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> found = CLASSES.stream()
+            .filter((type) -> !type.getSimpleName().equals("package-info"))
+            .map(Architecture::moduleOf)
+            .collect(Collectors.toCollection(TreeSet::new));
         assertThat(found).isSubsetOf(known).hasSameSizeAs(known);
     }
 
@@ -107,6 +128,7 @@ class ArchitectureTest {
 
     static Stream<Arguments> breakers() {
         return Stream.of(breaks(Architecture.dependenciesOf(""), RuleBreakers.PointsDown.class),
+                breaks(Architecture.layersUseOnlyEarlierOnes(LAYERS), RuleBreakers.PointsDown.class),
                 breaks(Architecture.pureClassesUseTheJdkOnly(), RuleBreakers.KnowsSpring.class,
                         RuleBreakers.KnowsHazelcast.class, RuleBreakers.KnowsJackson.class, RuleBreakers.Logs.class),
                 breaks(Architecture.hazelcastStaysInItsPackage(), RuleBreakers.KnowsHazelcast.class),
