@@ -57,7 +57,7 @@ enum Concern {
             // The API reads this one, and must not depend on the package runtime.
             "CurrentChild",
             // These stay on the application's threads, which must not retain a context.
-            "OpenReads", "UnitOfWork", "MessageSender", "CallerNames",
+            "OpenReads", "AsyncResult", "MessageSender", "CallerNames",
             // Reactor sets this mark around every operator of a transaction.
             "ReactiveTransactions",
             // Kotlin sets this mark on each thread that resumes a call's coroutine.

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.StateBinding;
-import io.processhub.internal.execution.transaction.UnitOfWork;
 import jakarta.persistence.EntityManager;
 import org.hibernate.Session;
 import org.jspecify.annotations.Nullable;
@@ -132,7 +132,7 @@ final class Breakpoints implements TransactionExecutionListener {
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
         versionBeforeWrite.remove();
-        StateBinding child = UnitOfWork.currentChild();
+        StateBinding child = CurrentWork.child();
         if (failure != null || child == null || this.armed.isEmpty()) {
             return;
         }
@@ -166,7 +166,7 @@ final class Breakpoints implements TransactionExecutionListener {
 
     @Override
     public void beforeCommit(TransactionExecution transaction) {
-        StateBinding child = UnitOfWork.currentChild();
+        StateBinding child = CurrentWork.child();
         Long before = versionBeforeWrite.get();
         if (child == null || before == null || version(child) == before) {
             return;

@@ -34,7 +34,7 @@ import io.processhub.internal.execution.mailbox.IdempotencyKey;
 import io.processhub.internal.execution.mailbox.IncomingArguments;
 import io.processhub.internal.execution.mailbox.IncomingCall;
 import io.processhub.internal.execution.mailbox.OutgoingCall;
-import io.processhub.internal.execution.transaction.UnitOfWork;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.type.ChildClient;
 import io.processhub.internal.execution.type.ChildMethods;
 import io.processhub.internal.support.json.ValueJson;
@@ -332,7 +332,7 @@ public final class HubCalls implements ChildClient.Caller {
     private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,
             @Nullable Object[] args, Duration timeout, boolean near, @Nullable MemberId replica,
             @Nullable String idempotencyKey, Consumer<OutgoingCall> way) {
-        UnitOfWork.requireCommitted();
+        CurrentWork.requireCommitted();
         try {
             IncomingArguments copied = (method == MERGE)
                     ? IncomingArguments.ofState(args, method.parameters(), this.json)

@@ -11,7 +11,7 @@ import io.processhub.internal.execution.chain.Kind;
 import io.processhub.internal.execution.entity.Passivation;
 import io.processhub.internal.execution.handover.HandoverBinding;
 import io.processhub.internal.execution.transaction.Attempts;
-import io.processhub.internal.execution.transaction.UnitOfWork;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.type.ChildTypes;
 import io.processhub.internal.storage.state.ChildState;
 import io.processhub.internal.support.logging.EscapingLogger;
@@ -45,7 +45,7 @@ record BeanLifecycle(Incarnation child, ChildHost host) {
             return false;
         }
         if (instance.state() != null) {
-            UnitOfWork.setMainThreadOf(this.child::state);
+            CurrentWork.setMainThreadOf(this.child::state);
         }
         if (instance.state() != null || this.child.state().database() != null
                 && !(instance.bean() instanceof Handover<?> || instance.bean() instanceof AlarmListener)) {

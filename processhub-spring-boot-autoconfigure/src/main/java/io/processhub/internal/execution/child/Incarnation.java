@@ -38,9 +38,9 @@ import io.processhub.internal.execution.mailbox.ReplyGate;
 import io.processhub.internal.execution.mailbox.RunningWork;
 import io.processhub.internal.execution.monitor.JvmExit;
 import io.processhub.internal.execution.progress.WorkHandle;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.StateBinding;
 import io.processhub.internal.execution.transaction.TransactionOwner;
-import io.processhub.internal.execution.transaction.UnitOfWork;
 import io.processhub.internal.execution.type.ChildMethods;
 import io.processhub.internal.execution.type.ChildTypes;
 import io.processhub.internal.storage.store.Lineage;
@@ -352,7 +352,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     @Override
     public void continuesUntil(CompletionStage<?> result) {
-        Objects.requireNonNull(UnitOfWork.current()).continuesUntil(result);
+        Objects.requireNonNull(CurrentWork.unit()).continuesUntil(result);
     }
 
     boolean hasActiveRole() {
@@ -726,7 +726,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     private void end(ChildTypes.@Nullable Instance instance, ExitReason reason) {
-        UnitOfWork.setMainThreadOf(null);
+        CurrentWork.setMainThreadOf(null);
         this.roles.end();
         // A promotion may have taken effect after the run method returned.
         endWork();

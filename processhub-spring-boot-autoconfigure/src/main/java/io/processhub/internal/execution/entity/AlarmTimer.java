@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.processhub.AlarmListener;
 import io.processhub.internal.execution.chain.Kind;
 import io.processhub.internal.execution.mailbox.LocalTask;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.StateBinding;
 import io.processhub.internal.execution.transaction.UnitOfWork;
 import io.processhub.internal.support.background.BackgroundWork;
@@ -156,7 +157,7 @@ public final class AlarmTimer {
     }
 
     private void deliver(Object bean) {
-        UnitOfWork unit = Objects.requireNonNull(UnitOfWork.current());
+        UnitOfWork unit = Objects.requireNonNull(CurrentWork.unit());
         StateBinding child = unit.child();
         try {
             unit.lock();
@@ -172,7 +173,7 @@ public final class AlarmTimer {
             }
         }
         catch (Throwable ex) {
-            if (!unit.wasDeniedShare(ex)) {
+            if (!unit.failures().wasDeniedShare(ex)) {
                 retryLater(ex);
             }
             throw new LocalTask.ReportedFailure(ex);

@@ -15,8 +15,8 @@ import io.processhub.internal.execution.mailbox.CallResult;
 import io.processhub.internal.execution.mailbox.HubCommand;
 import io.processhub.internal.execution.mailbox.IncomingCall;
 import io.processhub.internal.execution.query.StateReader;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.StateBinding;
-import io.processhub.internal.execution.transaction.UnitOfWork;
 import io.processhub.internal.execution.type.ChildClient;
 import io.processhub.internal.execution.type.ChildTypes;
 import io.processhub.internal.storage.state.ChildState;
@@ -81,7 +81,7 @@ public record EntityMaintenance(StateSettings settings, ChildTypes types) {
     public void execute(IncomingCall call, StateBinding child, StateLoader loader, Consumer<Boolean> end) {
         try {
             ChildState state = loader.load(true);
-            Result result = UnitOfWork.within(child, (unit) -> {
+            Result result = CurrentWork.within(child, (unit) -> {
                 unit.lock();
                 child.writeUnsaved();
                 return (call.args().values(SIGNATURE.parameters())[0] instanceof Replacement replacement)

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.function.Consumer;
 
 import io.processhub.internal.execution.transaction.CallTransaction;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.MessageOutbox;
 import io.processhub.internal.execution.transaction.StateBinding;
 import io.processhub.internal.execution.transaction.UnitOfWork;
@@ -50,7 +51,7 @@ public class AlarmBinding extends StateBinding {
      */
     final void commit(Consumer<StateJournal> change) {
         this.state.stage(change);
-        if (UnitOfWork.currentChild() != this) {
+        if (CurrentWork.child() != this) {
             this.state.confirm();
         }
     }

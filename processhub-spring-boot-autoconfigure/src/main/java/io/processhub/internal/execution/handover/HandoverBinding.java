@@ -5,7 +5,7 @@ import java.time.Duration;
 import io.processhub.ChildStateException;
 import io.processhub.Handover;
 import io.processhub.internal.execution.transaction.OperationOrder;
-import io.processhub.internal.execution.transaction.UnitOfWork;
+import io.processhub.internal.execution.transaction.SpringTransactions;
 import io.processhub.internal.execution.type.ChildTypes;
 import io.processhub.internal.storage.state.CheckpointWriter;
 import io.processhub.internal.storage.state.ChildState;
@@ -87,7 +87,7 @@ public final class HandoverBinding extends AlarmBinding {
 
     /** Save a state with a confirmed write. */
     public void save(Object value) {
-        if (UnitOfWork.isInSpringTransaction()) {
+        if (SpringTransactions.isActive()) {
             throw new ChildStateException(key(),
                     "cannot be saved within a Spring transaction, because it would survive a rollback. Save it after the transaction, or replace Handover with a State constructor parameter, which continues from the stored state.",
                     null);

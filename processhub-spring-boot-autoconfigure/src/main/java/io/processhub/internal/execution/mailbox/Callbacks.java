@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.Role;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.UnitOfWork;
 import io.processhub.internal.execution.type.ChildClient;
 import io.processhub.internal.execution.type.ChildMethods;
@@ -105,7 +106,7 @@ public final class Callbacks {
             // On the bean, it would invoke the other methods without their advice.
             return ChildClient.runDefaultLocally(proxy, method, args);
         }
-        UnitOfWork unit = UnitOfWork.current();
+        UnitOfWork unit = CurrentWork.unit();
         boolean fromChild = unit != null && unit.child() == this.owner.gate().child();
         Callback callback = new Callback(this, method, args, fromChild);
         if (!this.mailbox.runsCallbacks()) {

@@ -13,6 +13,7 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildStateException;
 import io.processhub.internal.execution.chain.CodeOwner;
 import io.processhub.internal.execution.chain.Kind;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.UnitOfWork;
 import io.processhub.internal.execution.type.ChildMethods;
 import io.processhub.internal.support.context.BackgroundScope;
@@ -157,7 +158,7 @@ public final class Callee {
         long caller = Thread.currentThread().threadId();
         result.whenComplete((reply, failure) -> {
             outcome.unit().resultCompleted();
-            UnitOfWork completing = (Thread.currentThread().threadId() != caller) ? UnitOfWork.current() : null;
+            UnitOfWork completing = (Thread.currentThread().threadId() != caller) ? CurrentWork.unit() : null;
             if (completing != null && completing.hasState()) {
                 // The reply may show a change that the completing call has not committed
                 // yet.
@@ -199,7 +200,7 @@ public final class Callee {
         if (cause != null) {
             token.handle().fail();
         }
-        if (beginCompletion(token) || outcome.mayWait() || UnitOfWork.current() != null) {
+        if (beginCompletion(token) || outcome.mayWait() || CurrentWork.unit() != null) {
             try {
                 if (cause == null) {
                     outcome.unit().flush();

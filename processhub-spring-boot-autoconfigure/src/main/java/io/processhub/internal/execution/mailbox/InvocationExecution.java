@@ -140,15 +140,15 @@ abstract sealed class InvocationExecution extends MailboxExecution permits CallE
             return outcome.failed(CallResult.Failed.notExecuted(Reason.NOT_SERIALIZABLE,
                     "the arguments do not match the method's parameters: " + ex.getOriginalMessage()));
         }
-        if (unit().wasDeniedShare(thrown)) {
+        if (unit().failures().wasDeniedShare(thrown)) {
             return outcome.failed(CallResult.Failed.of(Reason.OVERLOADED, FailureText.withRoot(thrown)));
         }
-        if (unit().wasDeniedConnection(thrown)) {
+        if (unit().failures().wasDeniedConnection(thrown)) {
             outcome.logFailure(thrown);
             return outcome.failed(CallResult.Failed.of(Reason.OVERLOADED,
                     "the call was not executed: " + FailureText.withCauses(thrown)));
         }
-        if (unit().isWriteFailure(thrown)) {
+        if (unit().failures().isWriteFailure(thrown)) {
             outcome.logFailure(thrown);
             return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
                     "the transaction was rolled back: " + thrown.getMessage() + interruptNote()));

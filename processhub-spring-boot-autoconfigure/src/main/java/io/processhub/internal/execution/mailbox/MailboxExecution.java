@@ -8,6 +8,7 @@ import io.processhub.internal.execution.chain.CodeOwner;
 import io.processhub.internal.execution.chain.Execution;
 import io.processhub.internal.execution.chain.Step;
 import io.processhub.internal.execution.monitor.ExecutionMonitor;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.UnitOfWork;
 import io.processhub.internal.execution.type.ChildMethods;
 import io.processhub.internal.execution.type.NestedCoroutines;
@@ -69,7 +70,7 @@ abstract sealed class MailboxExecution extends Execution permits InvocationExecu
         try {
             if (enterSteps()) {
                 if (this.unit != null) {
-                    this.unit.runsIn(background());
+                    this.unit.attempts().runsIn(background());
                 }
                 NestedCoroutines.enter(this.callee.bean());
                 onExit(NestedCoroutines::exit);
@@ -106,7 +107,7 @@ abstract sealed class MailboxExecution extends Execution permits InvocationExecu
         this.failure = ex;
         log.error("Failed to complete a call to child {}; continuing with the next call.", this.work.key(), ex);
         aborted();
-        Optional.ofNullable(UnitOfWork.current()).ifPresent(UnitOfWork::end);
+        Optional.ofNullable(CurrentWork.unit()).ifPresent(UnitOfWork::end);
     }
 
     /** Called when one of the hub's own steps has thrown an exception. */

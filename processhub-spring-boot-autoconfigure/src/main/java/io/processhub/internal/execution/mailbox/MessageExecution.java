@@ -80,11 +80,11 @@ final class MessageExecution extends InvocationExecution {
             // The interrupt of a move can surface as any exception.
             this.attempt.end(MessageAttempt.Verdict.INTERRUPTED, "");
         }
-        if (unit().isDiskFull(thrown)) {
+        if (unit().failures().isDiskFull(thrown)) {
             this.attempt.end(MessageAttempt.Verdict.DISK_FULL, FailureText.of(thrown));
         }
-        if ((thrown instanceof InterruptedException || hasTimedOut() || unit().isWriteFailure(thrown))
-                && !unit().wasDeniedShare(thrown)) {
+        if ((thrown instanceof InterruptedException || hasTimedOut() || unit().failures().isWriteFailure(thrown))
+                && !unit().failures().wasDeniedShare(thrown)) {
             // Count the attempt, because a message that always hangs must not stay
             // first in its inbox.
             this.attempt.end(MessageAttempt.Verdict.FAILED, FailureText.of(thrown) + interruptNote());

@@ -41,14 +41,14 @@ final class TaskExecution extends MailboxExecution {
     void commit() {
         Throwable thrown = flush();
         this.failure = thrown;
-        this.deferred = thrown != null && unit().wasDeferred(thrown);
+        this.deferred = thrown != null && unit().failures().wasDeferred(thrown);
         try {
             if (thrown == null) {
                 finish(unit());
             }
             else {
                 unit().resultCompleted();
-                if (!unit().wasDeniedShare(thrown)) {
+                if (!unit().failures().wasDeniedShare(thrown)) {
                     unit().child().recordError(this.task.method(), thrown);
                 }
                 unit().fail(null, false, "");
@@ -84,7 +84,7 @@ final class TaskExecution extends MailboxExecution {
         if (thrown instanceof LocalTask.ReportedFailure) {
             return thrown.getCause();
         }
-        if (thrown != null && !unit().wasDeferred(thrown)) {
+        if (thrown != null && !unit().failures().wasDeferred(thrown)) {
             CallFailures.log(this.task.child(), this.task.method(), thrown);
         }
         return thrown;

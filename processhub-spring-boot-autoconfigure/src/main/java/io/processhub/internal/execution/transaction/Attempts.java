@@ -11,6 +11,7 @@ import io.processhub.ChildStateException;
 import io.processhub.internal.execution.type.ChildMethods;
 import io.processhub.internal.execution.type.Coroutines;
 import io.processhub.internal.execution.type.ReactiveReturnAdapter;
+import io.processhub.internal.support.context.BackgroundScope;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ public final class Attempts {
                 && shared.getUserAttribute(Attempts.class.getName()) instanceof Attempts origin) {
             origin.moved = true;
         }
-        UnitOfWork current = UnitOfWork.current();
+        UnitOfWork current = CurrentWork.unit();
         if (current != null && current.attempts().including) {
             // Spring would commit a callback's own transaction after a checked exception.
             return current.attempts().include(invocation::proceed);
@@ -51,6 +52,8 @@ public final class Attempts {
     private static final Advisor LAST = new DefaultPointcutAdvisor(Coroutines.onCallThread(INNERMOST));
 
     private Function<@Nullable Object, byte @Nullable []> replies = (_) -> null;
+
+    private @Nullable BackgroundScope background;
 
     private boolean advised;
 
@@ -87,7 +90,7 @@ public final class Attempts {
      * itself.
      */
     private static @Nullable UnitOfWork enteringUnit() {
-        UnitOfWork unit = UnitOfWork.current();
+        UnitOfWork unit = CurrentWork.unit();
         return (unit != null && unit.isCall() && !unit.attempts().running && !unit.attempts().including) ? unit : null;
     }
 
@@ -120,6 +123,26 @@ public final class Attempts {
         return this.advised && this.last == null;
     }
 
+    /** Set the scope that limits the connections of the method, if there is one. */
+    public void runsIn(@Nullable BackgroundScope scope) {
+        this.background = scope;
+    }
+
+    @Nullable BackgroundScope background() {
+        return this.background;
+    }
+
+    /**
+     * Throw the denial of a connection if it has kept the method from beginning, whatever
+     * advice has made of it.
+     */
+    private void requireNotDeferred() throws Exception {
+        Exception denial = (this.background != null) ? this.background.denial() : null;
+        if (denial != null && wasSkipped()) {
+            throw denial;
+        }
+    }
+
     private @Nullable Object aroundAdvice(UnitOfWork unit, MethodInvocation invocation) throws Throwable {
         CallTransaction call = unit.transaction();
         this.advised = true;
@@ -129,12 +152,12 @@ public final class Attempts {
         call.setInAdvice(true);
         try {
             Object result = invocation.proceed();
-            unit.requireNotDeferred();
+            requireNotDeferred();
             requireCompleted(unit);
             return result;
         }
         catch (Throwable ex) {
-            unit.requireNotDeferred();
+            requireNotDeferred();
             if (this.moved && call.progress() == CallTransaction.Progress.NONE
                     && !(call.trigger() instanceof CallTransaction.Trigger.Alarm)) {
                 // Each step on the other thread has committed at once.
@@ -226,7 +249,7 @@ public final class Attempts {
      * Retry advice subscribes to a publisher again, so each subscription is an attempt.
      */
     private static CompletableFuture<?> subscribe(StateBinding child, Supplier<CompletableFuture<?>> work) {
-        return UnitOfWork.within(child, (unit) -> {
+        return CurrentWork.within(child, (unit) -> {
             unit.savepoint(work);
             CompletableFuture<?> result = work.get();
             if (result.isCompletedExceptionally()) {

@@ -76,7 +76,7 @@ final class InterruptGuard implements TransactionSynchronization {
     }
 
     private void restoreInterrupt(Runnable endExtension) {
-        UnitOfWork unit = UnitOfWork.current();
+        UnitOfWork unit = CurrentWork.unit();
         // After the commit that completes a call, nothing remains to be interrupted.
         if (unit == null || unit.transaction().progress() != CallTransaction.Progress.COMPLETE) {
             endExtension.run();

@@ -33,7 +33,7 @@ final class OpenReads {
     private final ThreadLocal<@Nullable Read> lastRead = new ThreadLocal<>();
 
     /** Has weak keys, because the application may drop a future without completing it. */
-    private @Nullable Map<UnitOfWork, Call> incomplete;
+    private @Nullable Map<AsyncResult, Call> incomplete;
 
     /**
      * What a unit has seen.
@@ -79,17 +79,17 @@ final class OpenReads {
     }
 
     /** Record that a call may continue on other threads. */
-    synchronized void open(UnitOfWork unit, @Nullable Read read) {
+    synchronized void open(AsyncResult result, @Nullable Read read) {
         this.incomplete = Objects.requireNonNullElseGet(this.incomplete, WeakHashMap::new);
-        Optional.ofNullable(read).ifPresent(this.incomplete.computeIfAbsent(unit, (_) -> new Call())::add);
+        Optional.ofNullable(read).ifPresent(this.incomplete.computeIfAbsent(result, (_) -> new Call())::add);
     }
 
-    synchronized @Nullable Call close(UnitOfWork unit) {
-        return (this.incomplete != null) ? this.incomplete.remove(unit) : null;
+    synchronized @Nullable Call close(AsyncResult result) {
+        return (this.incomplete != null) ? this.incomplete.remove(result) : null;
     }
 
     private Collection<Call> continuedHere() {
-        return (this.incomplete == null || UnitOfWork.isMainThreadOf(this.state)) ? List.of()
+        return (this.incomplete == null || CurrentWork.isMainThreadOf(this.state)) ? List.of()
                 : this.incomplete.values();
     }
 
@@ -130,7 +130,7 @@ final class OpenReads {
      */
     synchronized boolean mayReplace(long revision) {
         Read last = this.lastRead.get();
-        if (last == null && continuedHere().isEmpty() && !UnitOfWork.isMainThreadOf(this.state)) {
+        if (last == null && continuedHere().isEmpty() && !CurrentWork.isMainThreadOf(this.state)) {
             throw new ChildStateException(this.state.key(),
                     "cannot be replaced on a thread that has not read it, because the new value may be based on an outdated one. Use State.update, or give the client a proxy from ChildContext.self.",
                     null);

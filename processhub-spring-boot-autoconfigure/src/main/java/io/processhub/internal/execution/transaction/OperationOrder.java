@@ -145,10 +145,10 @@ public record OperationOrder(String hubId) {
         send.followErasures(child, message);
         send.awaitEarlier(SEND_TIMEOUT);
         store.run();
-        if (awaitsDelivery && UnitOfWork.HAS_TRANSACTIONS) {
+        if (awaitsDelivery && SpringTransactions.AVAILABLE) {
             Operation delivery = new Operation(action, ThreadTransactions.open(false));
             delivery.isMessage = true;
-            UnitOfWork call = UnitOfWork.current();
+            UnitOfWork call = CurrentWork.unit();
             if (call != null && call.isCall()) {
                 delivery.earlier.add(call.ended().toCompletableFuture());
             }
@@ -158,7 +158,7 @@ public record OperationOrder(String hubId) {
 
     private static List<TransactionScope> deferring(boolean includeReadOnly) {
         ReactiveTransactions.requireNone();
-        return UnitOfWork.HAS_TRANSACTIONS ? ThreadTransactions.open(includeReadOnly) : List.of();
+        return SpringTransactions.AVAILABLE ? ThreadTransactions.open(includeReadOnly) : List.of();
     }
 
     private Line line(Kind kind, @Nullable ChildKey child) {
@@ -273,7 +273,7 @@ public record OperationOrder(String hubId) {
             if (this.transactions.isEmpty() && this.earlier.isEmpty()) {
                 CompletableFuture<T> result = work.get();
                 boolean held = this.sent != null;
-                if (!result.isDone() && (held || (UnitOfWork.HAS_TRANSACTIONS && ThreadTransactions.isPresent()))) {
+                if (!result.isDone() && (held || (SpringTransactions.AVAILABLE && ThreadTransactions.isPresent()))) {
                     enter(lines);
                     this.done = result.handle(
                             (_, failure) -> (held && failure != null) ? fail(lines, result, failure) : leave(lines));

@@ -46,7 +46,7 @@ record PropagationObserver(TransactionAttributeSource source) implements Transac
     @Override
     public @Nullable TransactionAttribute getTransactionAttribute(Method method, @Nullable Class<?> targetClass) {
         TransactionAttribute attribute = this.source.getTransactionAttribute(method, targetClass);
-        UnitOfWork unit = UnitOfWork.current();
+        UnitOfWork unit = CurrentWork.unit();
         if (unit != null && attribute != null) {
             unit.transaction()
                 .setNextSeparate(attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW);

@@ -137,7 +137,7 @@ public class StateBinding {
 
     /** Return the alarm as the current thread sees it. */
     public final @Nullable Instant alarm() {
-        UnitOfWork unit = UnitOfWork.current();
+        UnitOfWork unit = CurrentWork.unit();
         if (unit != null && unit.child() == this && unit.transaction().alarm() != null) {
             return unit.transaction().alarm().value();
         }
@@ -163,7 +163,7 @@ public class StateBinding {
         String rejection = (stored != null && value != null) ? stored.rejectValue(value) : null;
         if (rejection != null) {
             ChildStateException failure = new ChildStateException(key(), "cannot grow. " + rejection, null);
-            Optional.ofNullable(UnitOfWork.current()).ifPresent((unit) -> unit.writeFailed(failure));
+            Optional.ofNullable(CurrentWork.unit()).ifPresent((unit) -> unit.failures().writeFailed(failure));
             throw failure;
         }
     }

@@ -121,7 +121,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
 
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-            if (UnitOfWork.current() != null) {
+            if (CurrentWork.unit() != null) {
                 this.listener.endStoreWait();
             }
             if (failure == null && transaction.isNewTransaction()) {
@@ -161,16 +161,16 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
             if (!(this.manager instanceof JtaTransactionManager)) {
                 ThreadTransactions.beforeBegin(transaction);
             }
-            if (UnitOfWork.currentChild() != null && this.dataSource != null
+            if (CurrentWork.child() != null && this.dataSource != null
                     && ReflectionUtils.invokeMethod(this.dataSource, this.manager) instanceof DataSource used) {
                 // The pool may be newer than this thread.
                 TransactionManagerObserver.this.reserve.get().ifPresent((pools) -> pools.attach(used));
             }
             if (transaction.isNewTransaction() && !transaction.isReadOnly()
-                    && !(UnitOfWork.currentChild() instanceof TransactionalState)) {
+                    && !(CurrentWork.child() instanceof TransactionalState)) {
                 Optional.ofNullable(TransactionOwner.currentFence()).ifPresent(TransactionFence::beforeBegin);
             }
-            UnitOfWork unit = UnitOfWork.current();
+            UnitOfWork unit = CurrentWork.unit();
             if (unit != null && unit.isCall() && unit.isFenced()) {
                 beginWait();
                 Optional.ofNullable(ThreadContext.current().timeout()).ifPresent(CodeTimeout::pause);
@@ -249,7 +249,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         private void join(TransactionExecution transaction, @Nullable Throwable failure) {
             ThreadTransactions.afterBegin(transaction, failure);
             InterruptGuard.register();
-            StateBinding child = UnitOfWork.currentChild();
+            StateBinding child = CurrentWork.child();
             if (child == null) {
                 if (failure == null && transaction.isNewTransaction()) {
                     TransactionConnection.protect(transaction);
@@ -267,7 +267,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
                 }
             }
             if (failure == null && TransactionParticipant.isTransactionActive()) {
-                UnitOfWork unit = UnitOfWork.current();
+                UnitOfWork unit = CurrentWork.unit();
                 TransactionParticipant.enlist((unit != null) ? unit : UnitOfWork.begin(child, null), transaction,
                         unit == null);
             }
@@ -282,7 +282,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         @Override
         public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
             if (!transaction.isReadOnly()) {
-                UnitOfWork.committedOnThisThread();
+                AsyncResult.committedOnThisThread();
             }
             ended(transaction, failure, TransactionSynchronization.STATUS_COMMITTED);
         }

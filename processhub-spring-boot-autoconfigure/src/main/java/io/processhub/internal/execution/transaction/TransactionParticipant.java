@@ -97,7 +97,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
             return;
         }
         TransactionParticipant participant = new TransactionParticipant(unit, execution, ownsUnit);
-        participant.vetoOnFailure(UnitOfWork::requireCommitted);
+        participant.vetoOnFailure(CurrentWork::requireCommitted);
         if (execution != null) {
             participant.vetoOnFailure(unit::flush);
         }
@@ -279,7 +279,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
                     (commit) -> writeState(Objects.requireNonNull(shared), commit, mayCombine));
         }
         catch (TransientDataAccessException ex) {
-            this.unit.writeFailed(ex);
+            this.unit.failures().writeFailed(ex);
             throw ex;
         }
     }
@@ -304,7 +304,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
             ThreadTransactions.committing(transaction);
         }
         catch (TransientDataAccessException ex) {
-            this.unit.writeFailed(ex);
+            this.unit.failures().writeFailed(ex);
             throw ex;
         }
         catch (SQLException ex) {
@@ -313,7 +313,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
             if (last.isConnectionLost()) {
                 // The connection may have been lost long before. Unless the write can be
                 // revoked, the child restarts.
-                this.unit.lostConnection();
+                this.unit.failures().lostConnection();
             }
             throw ex;
         }
@@ -332,7 +332,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
     @Override
     public void afterCompletion(int status) {
         if (status == STATUS_UNKNOWN && this.connection != null && this.connection.isJoined() && this.written == null) {
-            this.unit.lostConnection();
+            this.unit.failures().lostConnection();
         }
         end(status == STATUS_COMMITTED);
     }
@@ -366,7 +366,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
                 this.unit.transaction().scopeRolledBack();
                 this.unit.rolledBack();
                 if (this.connection != null && this.connection.isOnOtherDatabase()) {
-                    this.unit.failedOnOtherDatabase();
+                    this.unit.failures().failedOnOtherDatabase();
                 }
             }
             if (this.written != null) {

@@ -62,8 +62,8 @@ public final class TransactionalState extends StateBinding implements State<Obje
         return this.reads;
     }
 
-    synchronized OpenReads.@Nullable Call closeReads(UnitOfWork unit) {
-        return (this.reads != null) ? this.reads.close(unit) : null;
+    synchronized OpenReads.@Nullable Call closeReads(AsyncResult result) {
+        return (this.reads != null) ? this.reads.close(result) : null;
     }
 
     @Override
@@ -118,8 +118,8 @@ public final class TransactionalState extends StateBinding implements State<Obje
         boolean interrupted = Thread.interrupted();
         try {
             Duration timeout = child().checkpoints().entities().saveTimeout();
-            return this.lock.tryAcquire(0, TimeUnit.NANOSECONDS)
-                    || this.lock.tryAcquire(UnitOfWork.limitToTransaction(timeout).toNanos(), TimeUnit.NANOSECONDS);
+            return this.lock.tryAcquire(0, TimeUnit.NANOSECONDS) || this.lock
+                .tryAcquire(SpringTransactions.limitToTransaction(timeout).toNanos(), TimeUnit.NANOSECONDS);
         }
         catch (InterruptedException ex) {
             interrupted = true;
@@ -160,7 +160,7 @@ public final class TransactionalState extends StateBinding implements State<Obje
 
     @Override
     public void setAlarm(@Nullable Instant time) {
-        UnitOfWork.within(this, (unit) -> {
+        CurrentWork.within(this, (unit) -> {
             unit.lock();
             unit.transaction().setAlarm(time);
             return true;
@@ -171,7 +171,7 @@ public final class TransactionalState extends StateBinding implements State<Obje
         if (isAbandoned()) {
             throw new ChildStateException(key(), "is unavailable, because this instance is being replaced", null);
         }
-        return UnitOfWork.within(this, (unit) -> action.apply(unit.copy()));
+        return CurrentWork.within(this, (unit) -> action.apply(unit.copy()));
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.processhub.internal.execution.transaction;
 
 import java.lang.ScopedValue.CallableOp;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -10,29 +9,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
-import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.execution.transaction.CallTransaction.Trigger;
-import io.processhub.internal.execution.type.Coroutines;
 import io.processhub.internal.storage.state.Changes;
 import io.processhub.internal.storage.state.ChildState;
 import io.processhub.internal.storage.store.MessageChange;
 import io.processhub.internal.storage.store.StoredMessage;
 import io.processhub.internal.storage.store.TransactionalStore;
-import io.processhub.internal.support.context.BackgroundScope;
 import io.processhub.internal.support.context.StoreWait;
-import io.processhub.internal.support.context.ThreadContext;
-import io.processhub.internal.support.time.Time;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.core.NestedRuntimeException;
-import org.springframework.util.ClassUtils;
 
 /**
  * Owns the commit of one call: it collects the call's changes, and writes what its
@@ -41,18 +30,10 @@ import org.springframework.util.ClassUtils;
  * state.
  * <p>
  * A unit is bound to its thread until it ends or is suspended, and is used by one thread
- * at a time.
+ * at a time. {@link CurrentWork} finds it there, {@link FailureClassifier} explains its
+ * failures, and {@link AsyncResult} tracks what other threads do for it.
  */
 public class UnitOfWork {
-
-    static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent("org.springframework.transaction.TransactionExecution",
-            UnitOfWork.class.getClassLoader());
-
-    /**
-     * When each thread last committed outside a unit. It stays on the application's
-     * threads, so it is not part of the {@link ThreadContext}.
-     */
-    private static final ThreadLocal<@Nullable Long> LAST_COMMIT = new ThreadLocal<>();
 
     private static final int MAX_MESSAGES = 10_000;
 
@@ -73,26 +54,13 @@ public class UnitOfWork {
 
     private @Nullable Runnable next;
 
-    private @Nullable CompletionStage<?> continuation;
+    /** Created only for work that may continue on other threads. */
+    private volatile @Nullable AsyncResult async;
 
-    private Predicate<Throwable> writeFailure = (_) -> false;
-
-    private @Nullable BackgroundScope background;
+    /** Created by the first failure, so that a successful call does not allocate it. */
+    private @Nullable FailureClassifier failures;
 
     private boolean undone;
-
-    private boolean failedOnOtherDatabase;
-
-    /** The state's revision when the method returned an incomplete result. */
-    private long suspendedAt;
-
-    private @Nullable Long asyncSince;
-
-    private volatile boolean committedElsewhere;
-
-    private boolean detached;
-
-    private List<OpenReads.Read> detachedValues = List.of();
 
     protected UnitOfWork(StateBinding child, @Nullable String method) {
         this.child = child;
@@ -112,146 +80,6 @@ public class UnitOfWork {
         return this;
     }
 
-    public static @Nullable UnitOfWork current() {
-        return TransactionBindings.current().unit;
-    }
-
-    /**
-     * Make the current thread's transactions part of a child's work, or end that if the
-     * child is null.
-     */
-    public static void setMainThreadOf(@Nullable Supplier<StateBinding> child) {
-        TransactionBindings.change((bound) -> bound.mainThreadOf = child);
-    }
-
-    static boolean isMainThreadOf(StateBinding child) {
-        Supplier<StateBinding> main = TransactionBindings.current().mainThreadOf;
-        return main != null && main.get() == child;
-    }
-
-    /**
-     * Return the child whose work the current thread is doing, if the hub takes part in
-     * its transactions.
-     */
-    public static @Nullable StateBinding currentChild() {
-        UnitOfWork unit = current();
-        Supplier<StateBinding> main = (unit == null) ? TransactionBindings.current().mainThreadOf : null;
-        return (unit != null) ? unit.child
-                : (main != null && main.get() instanceof TransactionalState state) ? state : null;
-    }
-
-    /**
-     * Record a commit outside a unit. It counts for any call whose result this thread
-     * then completes.
-     */
-    public static void committedOnThisThread() {
-        if (current() == null) {
-            LAST_COMMIT.set(Time.nanos());
-        }
-    }
-
-    public static boolean isInSpringTransaction() {
-        return HAS_TRANSACTIONS && ThreadTransactions.resources() != null;
-    }
-
-    /**
-     * Shorten the timeout of a wait to what is left of the current Spring transaction's
-     * timeout.
-     */
-    public static Duration limitToTransaction(Duration timeout) {
-        return HAS_TRANSACTIONS ? ThreadTransactions.limit(timeout) : timeout;
-    }
-
-    /** Run an action in the current unit of a child, or in a new one. */
-    public static <T extends @Nullable Object> T within(StateBinding child, Function<UnitOfWork, T> action) {
-        Coroutines.requireCallThread();
-        UnitOfWork current = current();
-        UnitOfWork unit = (current != null && current.child == child) ? current : new UnitOfWork(child, null);
-        boolean inTransaction = isInSpringTransaction();
-        if (inTransaction) {
-            if (current != null && unit != current) {
-                throw new ChildStateException(child.key(), "cannot be used within a transaction of another child",
-                        null);
-            }
-            TransactionParticipant.enlist(unit.bind(), null, current == null);
-        }
-        if (unit == current || unit.transaction.isInScope()) {
-            return action.apply(unit);
-        }
-        try {
-            T result = action.apply(unit.bind());
-            if (inTransaction && unit.transaction.hasChanges()) {
-                // The manager has no synchronization, so the change would commit at once.
-                unit.transaction.reject(TransactionParticipant.OTHER_DATABASE);
-            }
-            unit.finish(null);
-            return result;
-        }
-        catch (RuntimeException | Error ex) {
-            unit.undone = true;
-            throw ex;
-        }
-        finally {
-            unit.end();
-            TransactionBindings.change((bound) -> bound.unit = current);
-        }
-    }
-
-    /**
-     * Send or cancel a message with the current thread's work for a child, and return
-     * whether there is such work.
-     */
-    public static boolean addToCurrent(MessageChange change, MessageOutbox target) {
-        Coroutines.requireCallThread();
-        StateBinding child = currentChild();
-        // The callbacks of an ended transaction report its outcome, whatever becomes of
-        // the call.
-        return child != null && !ThreadTransactions.hasEnded() && within(child, (unit) -> {
-            String obstacle = (unit.transaction.messageCount() >= MAX_MESSAGES)
-                    ? "one transaction of a child can send at most " + MAX_MESSAGES + " messages"
-                    : (unit.transaction.isDeleting() && change instanceof MessageChange.Send(StoredMessage message)
-                            && message.receiver().equals(child.key()))
-                                    ? "it has deleted itself in this call, which deletes its messages to itself"
-                                    : child.messageObstacle(target);
-            if (obstacle != null) {
-                throw new ProcessHubException(
-                        "Child '" + child.key() + "' cannot send or cancel the message, because " + obstacle + ".");
-            }
-            if (unit.transaction.isInScope()) {
-                TransactionParticipant.innermost().connect();
-            }
-            unit.lock();
-            unit.transaction.add(change);
-            unit.outbox = target;
-            return true;
-        });
-    }
-
-    /**
-     * Delete an entity with the current thread's call, and return whether that is a call
-     * of this entity.
-     */
-    public static boolean deleteWithCurrent(String hubId, ChildKey key) {
-        UnitOfWork unit = current();
-        if (unit == null || !unit.isCall() || !unit.child.key().equals(key)
-                || !unit.child.child().hubId().equals(hubId)) {
-            return false;
-        }
-        unit.transaction.delete();
-        return true;
-    }
-
-    /**
-     * Wait until the state that the current thread may have read is committed.
-     * @throws ChildStateException if it is not
-     */
-    public static void requireCommitted() {
-        UnitOfWork unit = current();
-        if (unit != null && !unit.child.awaitEarlierCommits()) {
-            throw new ChildStateException(unit.child.key(), "the commit of an earlier call was not confirmed", null);
-        }
-    }
-
     public final StateBinding child() {
         return this.child;
     }
@@ -262,6 +90,14 @@ public class UnitOfWork {
 
     public final Attempts attempts() {
         return this.attempts;
+    }
+
+    /** Return the object that records and classifies this unit's failures. */
+    public final FailureClassifier failures() {
+        if (this.failures == null) {
+            this.failures = new FailureClassifier(this);
+        }
+        return this.failures;
     }
 
     /** Run a client's callback within this work, which cannot commit if that throws. */
@@ -297,16 +133,38 @@ public class UnitOfWork {
         }
     }
 
-    /**
-     * Set the scope that limits the connections of this unit's method, if there is one.
-     */
-    public final void runsIn(@Nullable BackgroundScope scope) {
-        this.background = scope;
-    }
-
     /** Set the hub whose message this call consumes. */
     public final void deliversFrom(MessageOutbox source) {
         this.outbox = source;
+    }
+
+    /**
+     * Send or cancel a message with this unit's commit.
+     * @throws ProcessHubException if the message cannot be part of it
+     */
+    void add(MessageChange change, MessageOutbox target) {
+        String obstacle = messageObstacle(change, target);
+        if (obstacle != null) {
+            throw new ProcessHubException(
+                    "Child '" + this.child.key() + "' cannot send or cancel the message, because " + obstacle + ".");
+        }
+        if (this.transaction.isInScope()) {
+            TransactionParticipant.innermost().connect();
+        }
+        lock();
+        this.transaction.add(change);
+        this.outbox = target;
+    }
+
+    private @Nullable String messageObstacle(MessageChange change, MessageOutbox target) {
+        if (this.transaction.messageCount() >= MAX_MESSAGES) {
+            return "one transaction of a child can send at most " + MAX_MESSAGES + " messages";
+        }
+        if (this.transaction.isDeleting() && change instanceof MessageChange.Send(StoredMessage message)
+                && message.receiver().equals(this.child.key())) {
+            return "it has deleted itself in this call, which deletes its messages to itself";
+        }
+        return this.child.messageObstacle(target);
     }
 
     /** Clear an alarm when this call completes, unless the call replaces it. */
@@ -323,10 +181,7 @@ public class UnitOfWork {
 
     /** Prepare for a method whose work may continue on other threads. */
     public final void mayContinueElsewhere() {
-        this.asyncSince = Time.nanos();
-        if (this.child instanceof TransactionalState state) {
-            state.reads().open(this, null);
-        }
+        async().expect();
         if (this.transaction.trigger() != null) {
             // Another thread must not commit the call's work before its trigger is
             // recorded.
@@ -334,80 +189,24 @@ public class UnitOfWork {
         }
     }
 
+    private AsyncResult async() {
+        AsyncResult result = this.async;
+        if (result == null) {
+            result = new AsyncResult(this.child, this.transaction);
+            this.async = result;
+        }
+        return result;
+    }
+
     /** Record the asynchronous result of a task that has no caller. */
     public final void continuesUntil(CompletionStage<?> result) {
-        this.continuation = result;
+        async().continuesUntil(result);
         mayContinueElsewhere();
     }
 
     public final @Nullable CompletionStage<?> continuation() {
-        return this.continuation;
-    }
-
-    public final void writeFailed(Throwable failure) {
-        this.writeFailure = this.writeFailure.or(failure::equals);
-    }
-
-    /**
-     * Record that a transaction could not even be rolled back. Spring then reports that
-     * failure instead of the original one.
-     */
-    void lostConnection() {
-        this.writeFailure = this.writeFailure.or((thrown) -> hasState() && thrown instanceof NestedRuntimeException);
-    }
-
-    /**
-     * Return whether an exception is a temporary failure of the hub's own write or of its
-     * connection, after which the call can be repeated.
-     */
-    public final boolean isWriteFailure(Throwable thrown) {
-        return this.writeFailure.test(thrown) && this.transaction.progress() == CallTransaction.Progress.NONE;
-    }
-
-    void failedOnOtherDatabase() {
-        this.failedOnOtherDatabase = true;
-    }
-
-    /**
-     * Return whether an exception shows that the disk of the hub's database is full. SQL
-     * outside a transaction is presumed to be on that database.
-     */
-    public final boolean isDiskFull(Throwable thrown) {
-        TransactionalStore database = this.child.database();
-        return database != null && !this.failedOnOtherDatabase && database.isDiskFull(thrown);
-    }
-
-    /**
-     * Return whether an exception shows that the method did not begin for lack of a
-     * connection.
-     */
-    public final boolean wasDeniedConnection(Throwable thrown) {
-        return isFenced() && this.attempts.wasSkipped() && HAS_TRANSACTIONS
-                && TransactionParticipant.failedToBegin(thrown);
-    }
-
-    /**
-     * Return whether background work has failed because it waited in vain for its share
-     * of the connections, which counts as no attempt.
-     */
-    public final boolean wasDeniedShare(Throwable thrown) {
-        return this.background != null && this.background.isDenial(thrown);
-    }
-
-    /** Return whether the denial of a connection has kept the method from beginning. */
-    public final boolean wasDeferred(Throwable thrown) {
-        return wasDeniedShare(thrown) && this.attempts.wasSkipped();
-    }
-
-    /**
-     * Throw the denial of a connection if it has kept the method from beginning, whatever
-     * advice has made of it.
-     */
-    void requireNotDeferred() throws Exception {
-        Exception denial = (this.background != null) ? this.background.denial() : null;
-        if (denial != null && this.attempts.wasSkipped()) {
-            throw denial;
-        }
+        AsyncResult result = this.async;
+        return (result != null) ? result.continuation() : null;
     }
 
     /**
@@ -419,11 +218,9 @@ public class UnitOfWork {
         if (cause != null) {
             throw new ChildStateException(this.child.key(), "a callback within this work has failed", cause);
         }
-        if (this.child instanceof TransactionalState state && !this.detachedValues.isEmpty()
-                && this.detachedValues.stream().anyMatch((read) -> state.reads().isModified(read))) {
-            throw new ChildStateException(state.key(),
-                    "the value was changed in place on another thread or after the method had returned, which is not stored. Use State.update.",
-                    null);
+        AsyncResult result = this.async;
+        if (result != null) {
+            result.requireUnmodified();
         }
         if (this.copy != null && !this.ended.isDone()) {
             this.copy.flush();
@@ -441,10 +238,15 @@ public class UnitOfWork {
     }
 
     void rolledBack() {
-        this.undone = true;
+        markUndone();
         if (this.copy != null) {
             this.copy.rolledBack();
         }
+    }
+
+    /** Record that some of this unit's changes will not be committed. */
+    void markUndone() {
+        this.undone = true;
     }
 
     /**
@@ -499,11 +301,7 @@ public class UnitOfWork {
             this.next = null;
             warnIfSplit();
             commit(this.transaction.suspend());
-            if (this.child instanceof TransactionalState state) {
-                state.reads().open(this, copy().read());
-                this.suspendedAt = state.revision();
-            }
-            this.detached = true;
+            async().suspended(this.copy);
         }
         finally {
             end();
@@ -512,27 +310,23 @@ public class UnitOfWork {
 
     /** Return whether the call's work may have continued on another thread. */
     public final boolean isDetached() {
-        return this.detached;
+        AsyncResult result = this.async;
+        return result != null && result.isDetached();
     }
 
     /** Attribute the current thread's commits since the call began to this call. */
     public final void completingOnThisThread() {
-        Long commit = LAST_COMMIT.get();
-        this.committedElsewhere = this.asyncSince != null && commit != null && commit - this.asyncSince > 0;
+        AsyncResult result = this.async;
+        if (result != null) {
+            result.completingOnThisThread();
+        }
     }
 
     /** Record that the method's result is complete. Never blocks. */
     public final void resultCompleted() {
-        if (this.committedElsewhere) {
-            this.transaction.committedElsewhere();
-        }
-        OpenReads.Call call = (this.child instanceof TransactionalState state) ? state.closeReads(this) : null;
-        if (call != null) {
-            this.detachedValues = call.values;
-            if (call.changed || this.detached && this.suspendedAt != ((TransactionalState) this.child).revision()) {
-                this.detached = true;
-                this.transaction.changedMeanwhile();
-            }
+        AsyncResult result = this.async;
+        if (result != null) {
+            result.completed();
         }
     }
 
@@ -561,7 +355,7 @@ public class UnitOfWork {
      * @see CallTransaction#fail
      */
     public void fail(byte @Nullable [] reply, boolean business, String cause) {
-        this.undone = true;
+        markUndone();
         endWith(this.transaction.fail(reply, business, cause));
     }
 
@@ -570,7 +364,7 @@ public class UnitOfWork {
      * @throws ChildStateException if a necessary write is not confirmed
      */
     public final void postpone() {
-        this.undone = true;
+        markUndone();
         endWith(this.transaction.postpone());
     }
 
@@ -689,7 +483,7 @@ public class UnitOfWork {
         if (this.copy != null && (isCall() || !this.ended.isDone())) {
             this.copy.unlock();
         }
-        if (current() == this) {
+        if (CurrentWork.unit() == this) {
             TransactionBindings.change((bound) -> bound.unit = null);
         }
         this.ended.complete(!this.undone && !this.child.isAbandoned());

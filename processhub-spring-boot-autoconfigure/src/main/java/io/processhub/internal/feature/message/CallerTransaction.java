@@ -9,6 +9,7 @@ import java.util.Map;
 
 import io.processhub.ChildStateException;
 import io.processhub.ProcessHubException;
+import io.processhub.internal.execution.transaction.AsyncResult;
 import io.processhub.internal.execution.transaction.ThreadTransactions;
 import io.processhub.internal.execution.transaction.TransactionParticipant;
 import io.processhub.internal.execution.transaction.TransactionScope;
@@ -69,7 +70,7 @@ final class CallerTransaction implements TransactionSynchronization, Transaction
         List<ConnectionHolder> connections = connections();
         if (connections == null) {
             commits.commit(List.of(change));
-            UnitOfWork.committedOnThisThread();
+            AsyncResult.committedOnThisThread();
             return;
         }
         CallerTransaction transaction = TransactionSynchronizationManager.isSynchronizationActive()

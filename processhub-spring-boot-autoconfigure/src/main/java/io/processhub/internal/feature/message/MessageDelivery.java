@@ -13,7 +13,7 @@ import io.processhub.internal.cluster.transport.Cluster;
 import io.processhub.internal.core.protocol.ErasureMessage;
 import io.processhub.internal.core.protocol.LimitMessage;
 import io.processhub.internal.execution.mailbox.ChildObserver;
-import io.processhub.internal.execution.transaction.UnitOfWork;
+import io.processhub.internal.execution.transaction.SpringTransactions;
 import io.processhub.internal.feature.message.limit.LimitedTurns;
 import io.processhub.internal.feature.message.limit.Members;
 import io.processhub.internal.feature.message.limit.MessageLimits;
@@ -93,7 +93,7 @@ public final class MessageDelivery {
         StatementLimit connections = new StatementLimit();
         int limit = settings.messages().maxBacklog();
         this.backlogLimit = new BacklogLimit(limit,
-                (receiver) -> connections.run(UnitOfWork.limitToTransaction(settings.entities().saveTimeout()),
+                (receiver) -> connections.run(SpringTransactions.limitToTransaction(settings.entities().saveTimeout()),
                         () -> requireDatabase().messages().countDue(receiver, now(), limit)));
     }
 

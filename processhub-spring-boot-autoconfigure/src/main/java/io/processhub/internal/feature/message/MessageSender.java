@@ -19,6 +19,7 @@ import io.processhub.internal.execution.mailbox.ChildIdentity;
 import io.processhub.internal.execution.mailbox.ChildObserver;
 import io.processhub.internal.execution.transaction.CallTransaction;
 import io.processhub.internal.execution.transaction.CallerNames;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.OperationOrder;
 import io.processhub.internal.execution.transaction.ReactiveTransactions;
 import io.processhub.internal.execution.transaction.StateBinding;
@@ -72,7 +73,7 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
      * group is part of the sender.
      */
     private static String currentSender(@Nullable String group) {
-        StateBinding child = UnitOfWork.currentChild();
+        StateBinding child = CurrentWork.child();
         ChildKey running = (child != null) ? senderKey(child) : ChildIdentity.currentKey();
         return (running != null) ? running.value()
                 : CallerNames.current() + ((group != null) ? "/" + Lane.groupKey(group) : "");
@@ -110,7 +111,7 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
 
     private void add(MessageChange change) {
         ReactiveTransactions.requireNone();
-        if (!UnitOfWork.addToCurrent(change, this.commits)) {
+        if (!CurrentWork.addMessage(change, this.commits)) {
             CallerTransaction.add(change, this.commits);
         }
     }
@@ -132,7 +133,7 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
      * itself. The trace of such a loop would never end.
      */
     private static boolean continuesLoop(StoredMessage.Invocation call, String sender) {
-        UnitOfWork unit = UnitOfWork.current();
+        UnitOfWork unit = CurrentWork.unit();
         return unit != null
                 && unit.transaction().trigger() instanceof CallTransaction.Trigger.Delivery(StoredMessage current)
                 && current.sender().equals(sender) && current.call().receiver().equals(call.receiver());
@@ -165,9 +166,9 @@ public record MessageSender(String hubId, MessageCommits commits, BacklogLimit b
             return this.backlogLimit.admit(receiver);
         }
         catch (NotStoredException ex) {
-            UnitOfWork call = UnitOfWork.current();
+            UnitOfWork call = CurrentWork.unit();
             if (call != null && call.hasState()) {
-                call.writeFailed(ex);
+                call.failures().writeFailed(ex);
             }
             throw ex;
         }

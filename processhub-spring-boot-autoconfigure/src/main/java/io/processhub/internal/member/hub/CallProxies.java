@@ -27,7 +27,7 @@ import io.processhub.internal.core.key.EntityKeys;
 import io.processhub.internal.execution.call.HubCalls;
 import io.processhub.internal.execution.mailbox.HubCommand;
 import io.processhub.internal.execution.query.TypedEntities;
-import io.processhub.internal.execution.transaction.UnitOfWork;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.type.ChildClient;
 import io.processhub.internal.execution.type.ChildMethods;
 import io.processhub.internal.execution.type.ChildTypes;
@@ -123,7 +123,7 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
     @Override
     public CompletableFuture<Void> deleteEntity(Class<?> api, String id, CallOptions options) {
         ChildKey key = entityKey(api, id, options);
-        if (UnitOfWork.deleteWithCurrent(this.hub.id(), key)) {
+        if (CurrentWork.deleteEntity(this.hub.id(), key)) {
             return CompletableFuture.allOf();
         }
         Duration timeout = Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT);

@@ -23,6 +23,7 @@ import io.processhub.internal.execution.entity.Entities;
 import io.processhub.internal.execution.entity.EntityMaintenance;
 import io.processhub.internal.execution.event.CompletedErasure;
 import io.processhub.internal.execution.mailbox.ChildIdentity;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.UnitOfWork;
 import io.processhub.internal.feature.erasure.Erasure;
 import io.processhub.internal.feature.erasure.ErasureRequests;
@@ -128,7 +129,7 @@ final class Erasures {
      * erasure could not see the messages of that call earlier, and would delete them.
      */
     private CompletableFuture<?> endOfSelectedCall(ErasureSelector selector) {
-        UnitOfWork call = UnitOfWork.current();
+        UnitOfWork call = CurrentWork.unit();
         if (call == null || !call.isCall() || !new ErasureScope(selector).hasEntity(call.child().key().value())) {
             return CompletableFuture.allOf();
         }

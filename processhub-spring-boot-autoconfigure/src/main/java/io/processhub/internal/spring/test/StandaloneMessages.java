@@ -32,8 +32,8 @@ import io.processhub.internal.core.key.EntityKeys;
 import io.processhub.internal.execution.entity.AlarmTimer;
 import io.processhub.internal.execution.mailbox.Cancellation;
 import io.processhub.internal.execution.mailbox.MessageAttempt;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.MessageOutbox;
-import io.processhub.internal.execution.transaction.UnitOfWork;
 import io.processhub.internal.feature.message.DeliveryRules;
 import io.processhub.internal.feature.message.MessageEncoder;
 import io.processhub.internal.feature.message.MessagePauses;
@@ -170,7 +170,7 @@ public final class StandaloneMessages implements MessageOutbox {
     }
 
     private void add(MessageChange change) {
-        if (!UnitOfWork.addToCurrent(change, this)) {
+        if (!CurrentWork.addMessage(change, this)) {
             committed(List.of(change));
         }
     }

@@ -28,7 +28,7 @@ import io.processhub.HubProcess;
 import io.processhub.Role;
 import io.processhub.RoleAware;
 import io.processhub.State;
-import io.processhub.internal.execution.transaction.UnitOfWork;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.restart.ExitReason;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ChildTestKit;
@@ -237,7 +237,7 @@ class CallbacksTest {
         this.kit = kitOf(TallyEntity.class);
         start().on(0, () -> null);
         this.client.onClose = (closing) -> closing.on(1,
-                () -> UnitOfWork.deleteWithCurrent("test", this.client.child.key()));
+                () -> CurrentWork.deleteEntity("test", this.client.child.key()));
         this.kit.passivate();
         assertThat(this.kit.savedState()).isEmpty();
     }

@@ -27,10 +27,11 @@ class WaitTimeoutsTest {
     void waitForAStatementEndsWithTheTimeoutOfTheTransaction() {
         TransactionTemplate transaction = new TransactionTemplate(
                 new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
-        transaction.executeWithoutResult((_) -> assertThat(UnitOfWork.limitToTransaction(HOUR)).isEqualTo(HOUR));
+        transaction
+            .executeWithoutResult((_) -> assertThat(SpringTransactions.limitToTransaction(HOUR)).isEqualTo(HOUR));
         transaction.setTimeout(1);
         assertThatExceptionOfType(NotStoredException.class)
-            .isThrownBy(() -> transaction.execute((_) -> runThird(UnitOfWork.limitToTransaction(HOUR), () -> {
+            .isThrownBy(() -> transaction.execute((_) -> runThird(SpringTransactions.limitToTransaction(HOUR), () -> {
             })))
             .withMessageContaining("busy");
     }

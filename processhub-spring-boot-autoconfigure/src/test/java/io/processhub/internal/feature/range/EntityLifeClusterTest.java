@@ -35,7 +35,7 @@ import io.processhub.internal.core.key.EntityKeys;
 import io.processhub.internal.core.key.EntityRanges;
 import io.processhub.internal.execution.call.HubCalls;
 import io.processhub.internal.execution.entity.Reactivation;
-import io.processhub.internal.execution.transaction.UnitOfWork;
+import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.feature.message.MessageDelivery;
 import io.processhub.internal.feature.message.MessageEvent;
 import io.processhub.internal.hazelcast.HazelcastBackups;
@@ -663,7 +663,7 @@ class EntityLifeClusterTest {
 
         @Override
         public boolean deleteSelf() {
-            return UnitOfWork.deleteWithCurrent("default", this.child.key());
+            return CurrentWork.deleteEntity("default", this.child.key());
         }
 
         @Override
