@@ -176,7 +176,7 @@ public interface HubCallOperations {
      * <p>
      * The deletion first waits for the caller's due messages to the entity. Other
      * messages remain, and activate a new entity; {@link #erase} removes them too. See
-     * {@code docs/reference/template.md}.
+     * {@code docs/reference/entities.md}.
      * @param api an interface that exactly one entity type implements
      * @param id the ID of the entity
      * @return a future that completes when the deletion is confirmed, or fails with a
