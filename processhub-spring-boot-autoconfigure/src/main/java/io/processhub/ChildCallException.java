@@ -29,8 +29,9 @@ public class ChildCallException extends ProcessHubException {
         UNKNOWN_CHILD,
 
         /**
-         * The child stays down until an operator acts: it has failed too often, is
-         * quarantined, or is {@linkplain ChildPausedException paused}.
+         * The child has failed too often, and stays down until it is restarted manually
+         * or moves. A quarantined or {@linkplain ChildPausedException paused} child also
+         * has this reason.
          */
         PARKED,
 
