@@ -1,13 +1,9 @@
 package io.processhub.internal.storage.state;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -22,18 +18,28 @@ import io.processhub.internal.storage.store.StateStore;
 import io.processhub.internal.support.logging.FailureText;
 import io.processhub.internal.support.logging.LogText;
 import io.processhub.internal.support.thread.Threads;
-import io.processhub.internal.support.time.RunningClock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a child's state under one claim, even across restarts of the child, and retries
- * the writes that fail. Only the latest unwritten checkpoint is retained, and a
- * background thread runs until it is written. A synchronous write needs no background
- * thread unless it has to be retried. This class is thread-safe.
+ * the writes that fail. Its {@link CheckpointQueue} decides what is written, and a
+ * background thread runs until that queue is empty. A synchronous write needs no
+ * background thread unless it has to be retried.
+ * <p>
+ * This class is thread-safe, by these rules:
+ * <ul>
+ * <li>Its lock guards its own fields, the queue and the {@link ChildState}'s journal, so
+ * states are queued in the order of their changes. Volatile fields may be read without
+ * it.</li>
+ * <li>There is at most one sender. The thread that sets {@code writing} sends, or passes
+ * that role to a background thread, so only one write is in flight.</li>
+ * <li>The lock is not held while the writer sends a write, waits, checks whether the
+ * child may write, or reports a newer claim, because each of these can block.</li>
+ * <li>A waiting thread tests its condition and obtains {@code progress} in one locked
+ * step, so it cannot miss a response.</li>
+ * </ul>
  */
 public final class CheckpointWriter {
-
-    private static final SharedWakeUp WAKE_UP = new SharedWakeUp();
 
     private final StateClaim claim;
 
@@ -42,6 +48,8 @@ public final class CheckpointWriter {
     private final Checkpoints checkpoints;
 
     private final WritePermit permit;
+
+    private final CheckpointQueue queue;
 
     private volatile Lineage lineage = Lineage.UNKNOWN;
 
@@ -52,15 +60,7 @@ public final class CheckpointWriter {
     private volatile LongConsumer onSuperseded = (epoch) -> {
     };
 
-    private byte @Nullable [] newest;
-
-    private byte @Nullable [] written;
-
-    private volatile long writtenVersion;
-
-    /** The highest version that has been sent to the store. */
-    private long version;
-
+    /** Whether a write is in flight or will be retried, in any status. */
     private boolean writing;
 
     /**
@@ -68,18 +68,7 @@ public final class CheckpointWriter {
      */
     private volatile int failures;
 
-    private boolean refused;
-
-    private boolean closed;
-
-    /** The sequence number of the most recently queued state. */
-    private long sequence;
-
-    /** The sequence number of the latest state that must be confirmed. */
-    private long required;
-
-    /** The sequence number of the latest state that the store has confirmed. */
-    private volatile long confirmed;
+    private Status status = Status.OPEN;
 
     /**
      * Completed after the next response or when the writer stops, if a thread waits for a
@@ -89,16 +78,17 @@ public final class CheckpointWriter {
 
     private volatile @Nullable Throwable lastFailure;
 
-    /** What has to be committed with {@link #newest}. */
-    private List<Attachments> attached = List.of();
+    /** Whether the writer may begin a write. */
+    private enum Status {
 
-    /**
-     * A write with attachments whose outcome is unknown. It is repeated under the same
-     * version, so that the store applies its attachments at most once.
-     */
-    private @Nullable Attempt inDoubt;
+        OPEN,
 
-    private record Attempt(long version, byte[] state, Attachments attachments, long confirms) {
+        /** The child has ended. A restart under the same claim opens the writer again. */
+        CLOSED,
+
+        /** The store has rejected a write. This status is final. */
+        REJECTED
+
     }
 
     CheckpointWriter(StateClaim claim, StateStore store, Checkpoints checkpoints) {
@@ -106,6 +96,9 @@ public final class CheckpointWriter {
         this.store = store;
         this.checkpoints = checkpoints;
         this.permit = new WritePermit(checkpoints.permits());
+        // The row of a State is never written again from memory, so it needs no second
+        // copy.
+        this.queue = new CheckpointQueue(!(store instanceof StateRow row && row.plain()));
     }
 
     /**
@@ -118,7 +111,7 @@ public final class CheckpointWriter {
 
     /** Return the last version that the store has confirmed. */
     long writtenVersion() {
-        return this.writtenVersion;
+        return this.queue.writtenVersion();
     }
 
     StateClaim claim() {
@@ -137,10 +130,16 @@ public final class CheckpointWriter {
     synchronized byte @Nullable [] begin(long version, BooleanSupplier allowed, LongConsumer whenRefused) {
         this.allowed = allowed;
         this.onSuperseded = whenRefused;
-        this.version = Math.max(this.version, version);
-        this.closed = false;
+        this.queue.continueAfter(version);
+        changeStatus(Status.OPEN);
         startWriterIfNeeded();
-        return (this.newest == null && this.writtenVersion > version) ? this.written : this.newest;
+        return this.queue.isAheadOf(version) ? this.queue.latest() : null;
+    }
+
+    private void changeStatus(Status next) {
+        if (this.status != Status.REJECTED) {
+            this.status = next;
+        }
     }
 
     /**
@@ -149,20 +148,11 @@ public final class CheckpointWriter {
      * checkpoint.
      */
     synchronized void opened(StateCopy entry) {
-        if (this.newest == null && this.writtenVersion <= entry.version()) {
+        if (!this.queue.isAheadOf(entry.version())) {
             this.lineage = entry.lineage();
             this.loaded = entry.last();
-            setWritten(entry.bytes());
-            this.writtenVersion = entry.version();
+            this.queue.stored(entry.version(), entry.bytes());
         }
-    }
-
-    /**
-     * The row of a {@code State} is never written again from memory, so it needs no
-     * second copy.
-     */
-    private void setWritten(byte @Nullable [] state) {
-        this.written = (this.store instanceof StateRow row && row.plain()) ? null : state;
     }
 
     public Lineage lineage() {
@@ -184,45 +174,45 @@ public final class CheckpointWriter {
      * state has been replaced, and write the state again if the map has lost it.
      */
     CompletionStage<?> verify() {
-        byte[] known;
-        long knownVersion;
-        StateClaim writer;
-        synchronized (this) {
-            known = this.written;
-            knownVersion = this.writtenVersion;
-            writer = this.claim.continuing(this.lineage, this.loaded);
-        }
+        WrittenState known = writtenState();
         return this.store.check(this.claim).thenCompose((entry) -> {
             if (entry != null && entry.discarded()) {
                 this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.CONFLICT);
             }
-            long epoch = this.claim.epoch();
-            boolean intact = entry != null && entry.isOpenedBy(epoch, writer.lineage())
-                    && entry.version() >= knownVersion;
-            if (!intact && entry != null
-                    && (entry.epoch() > epoch || known == null || this.store instanceof StateRow)) {
-                supersede(Math.max(epoch, entry.epoch()));
+            WrittenState.Finding finding = known.compareWith(entry, this.store instanceof StateRow);
+            if (finding == WrittenState.Finding.REPLACED) {
+                supersede(Math.max(this.claim.epoch(), Objects.requireNonNull(entry).epoch()));
             }
-            else if (!intact && known != null && isOpen()) {
-                return this.store.save(writer, knownVersion, known).thenAccept((stamp) -> {
-                    if (stamp.epoch() != epoch) {
-                        supersede(stamp.epoch());
-                    }
-                });
-            }
+            return (finding == WrittenState.Finding.LOST) ? restore(known) : CompletableFuture.allOf();
+        });
+    }
+
+    private synchronized WrittenState writtenState() {
+        return new WrittenState(this.claim.continuing(this.lineage, this.loaded), this.queue.writtenVersion(),
+                this.queue.written());
+    }
+
+    private CompletionStage<Void> restore(WrittenState lost) {
+        byte[] bytes = lost.bytes();
+        if (bytes == null || !isOpen()) {
             return CompletableFuture.allOf();
+        }
+        return this.store.save(lost.claim(), lost.version(), bytes).thenAccept((stamp) -> {
+            if (stamp.epoch() != this.claim.epoch()) {
+                supersede(stamp.epoch());
+            }
         });
     }
 
     /** Run {@link #verify()}, and return whether it completed in time. */
     public boolean awaitVerified(Duration timeout) throws InterruptedException {
         CompletableFuture<?> verified = verify().toCompletableFuture();
-        awaitResponse(verified, timeout);
+        WriteWaits.awaitResponse(verified, timeout);
         return verified.isDone() && !verified.isCompletedExceptionally();
     }
 
     private synchronized boolean isOpen() {
-        return !this.closed && !this.refused;
+        return this.status == Status.OPEN;
     }
 
     private void supersede(long epoch) {
@@ -233,10 +223,7 @@ public final class CheckpointWriter {
 
     /** Commit other rows with the state that is queued next, under the same lock. */
     synchronized void attach(Attachments attachments) {
-        if (!attachments.isEmpty()) {
-            this.attached = this.attached.isEmpty() ? new ArrayList<>(1) : this.attached;
-            this.attached.add(attachments);
-        }
+        this.queue.attach(attachments);
     }
 
     /**
@@ -244,21 +231,19 @@ public final class CheckpointWriter {
      * be queued until that ends.
      */
     synchronized long reserveVersion() {
-        return ++this.version;
+        return this.queue.reserveVersion();
     }
 
     /** Record that the application's transaction has committed a write. */
     synchronized void committed(long reserved, byte[] state) {
-        setWritten(state);
-        this.writtenVersion = reserved;
+        this.queue.stored(reserved, state);
         this.checkpoints.taken();
         this.checkpoints.written(this.claim.key());
     }
 
     /** Queue a checkpoint, replacing any that has not been written yet. */
     synchronized void put(byte[] state) {
-        this.newest = state;
-        this.sequence++;
+        this.queue.put(state);
         this.checkpoints.taken();
         startWriterIfNeeded();
     }
@@ -270,7 +255,7 @@ public final class CheckpointWriter {
      * @return whether the caller has to call {@link #sendInline()}
      */
     synchronized boolean putForConfirmation(byte[] state, boolean inline) {
-        this.required = this.sequence + 1;
+        this.queue.requireConfirmation();
         if (inline && putIfIdle(state)) {
             return true;
         }
@@ -290,7 +275,7 @@ public final class CheckpointWriter {
 
     /** Return the sequence number of the latest state that must be confirmed. */
     synchronized long required() {
-        return this.required;
+        return this.queue.required();
     }
 
     /** Return whether a write is in flight or will be retried. */
@@ -304,7 +289,7 @@ public final class CheckpointWriter {
     }
 
     synchronized boolean hasUnconfirmed() {
-        return this.confirmed < this.required;
+        return this.queue.hasUnconfirmed();
     }
 
     /**
@@ -314,12 +299,12 @@ public final class CheckpointWriter {
      * @return why they are not confirmed, or null if they are
      */
     @Nullable String awaitConfirmation(long awaited, Duration timeout, Duration grace) {
-        await(() -> this.confirmed >= awaited, timeout, false);
+        WriteWaits.await(this.permit, () -> progressUntilConfirmed(awaited), timeout, false);
         Throwable failure = this.lastFailure;
-        if (this.confirmed < awaited && (failure == null || isTimeout(failure))) {
-            await(() -> this.confirmed >= awaited, grace, false);
+        if (!this.queue.isConfirmed(awaited) && (failure == null || isTimeout(failure))) {
+            WriteWaits.await(this.permit, () -> progressUntilConfirmed(awaited), grace, false);
         }
-        return (this.confirmed >= awaited) ? null : whyUnconfirmed(awaited, timeout);
+        return this.queue.isConfirmed(awaited) ? null : whyUnconfirmed(awaited, timeout);
     }
 
     private static boolean isTimeout(Throwable failure) {
@@ -327,52 +312,21 @@ public final class CheckpointWriter {
         return failure instanceof TimeoutException || cause != null && isTimeout(cause);
     }
 
-    /** Wait until a condition holds or the writer is idle. An interrupt stays pending. */
-    private void await(BooleanSupplier done, Duration timeout, boolean interruptible) {
-        // A pause of this JVM does not count against the store.
-        RunningClock clock = new RunningClock(RunningClock.STEP);
-        boolean interrupted = false;
-        this.permit.beginUrgent();
-        CompletableFuture<?> next;
-        while (!(interrupted && interruptible) && clock.nanos() < timeout.toNanos()
-                && (next = nextProgress(done)) != null) {
-            try {
-                awaitProgress(next, timeout.toNanos() - clock.nanos(), timeout);
-            }
-            catch (InterruptedException ex) {
-                interrupted = true;
-            }
-        }
-        this.permit.endUrgent();
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+    private synchronized @Nullable CompletableFuture<?> progressUntilConfirmed(long awaited) {
+        return this.queue.isConfirmed(awaited) ? null : progressUntilIdle();
     }
 
-    private synchronized @Nullable CompletableFuture<?> nextProgress(BooleanSupplier done) {
-        if (done.getAsBoolean() || !this.writing) {
+    private synchronized @Nullable CompletableFuture<?> progressUntilWritten(byte[] state) {
+        return (this.queue.written() == state) ? null : progressUntilIdle();
+    }
+
+    /** Return a future for the writer's next step, or {@code null} if it is idle. */
+    private synchronized @Nullable CompletableFuture<?> progressUntilIdle() {
+        if (!this.writing) {
             return null;
         }
         this.progress = (this.progress == null || this.progress.isDone()) ? new CompletableFuture<>() : this.progress;
         return this.progress;
-    }
-
-    /**
-     * Wait for progress, possibly returning early. Only a long wait needs its own timer.
-     */
-    private static void awaitProgress(CompletableFuture<?> next, long nanosLeft, Duration timeout)
-            throws InterruptedException {
-        if (nanosLeft < SharedWakeUp.DELAY_NANOS || timeout.toNanos() - nanosLeft > SharedWakeUp.DELAY_NANOS) {
-            awaitResponse(next, Duration.ofNanos(Math.min(nanosLeft, RunningClock.STEP.toNanos())));
-            return;
-        }
-        WAKE_UP.add(next);
-        try {
-            next.get();
-        }
-        catch (ExecutionException ex) {
-            throw new IllegalStateException(ex);
-        }
     }
 
     private void signalProgress() {
@@ -384,10 +338,10 @@ public final class CheckpointWriter {
 
     private synchronized @Nullable String whyUnconfirmed(long awaited, Duration timeout) {
         Throwable failure = this.lastFailure;
-        if (this.confirmed >= awaited) {
+        if (this.queue.isConfirmed(awaited)) {
             return null;
         }
-        if (this.refused) {
+        if (this.status == Status.REJECTED) {
             return "a newer claim owns the state, or the store has lost an earlier write";
         }
         String cause = (failure != null) ? FailureText.withRoot(failure) : null;
@@ -400,14 +354,14 @@ public final class CheckpointWriter {
 
     /** Wait until every queued state is written; return whether it is. */
     public boolean awaitWritten(Duration timeout) {
-        await(() -> false, timeout, false);
+        WriteWaits.await(this.permit, this::progressUntilIdle, timeout, false);
         synchronized (this) {
-            return this.newest == null && !this.refused;
+            return this.queue.isEmpty() && this.status != Status.REJECTED;
         }
     }
 
     private void startWriterIfNeeded() {
-        if (this.newest != null && !this.writing && !this.refused && !this.closed) {
+        if (!this.queue.isEmpty() && !this.writing && this.status == Status.OPEN) {
             this.writing = true;
             startWriter();
         }
@@ -464,7 +418,7 @@ public final class CheckpointWriter {
         if (!may && asked != this.allowed) {
             return null;
         }
-        boolean due = may && this.newest != null && !this.closed;
+        boolean due = may && !this.queue.isEmpty() && this.status == Status.OPEN;
         if (!due) {
             stopWriting();
         }
@@ -472,26 +426,18 @@ public final class CheckpointWriter {
     }
 
     private CompletionStage<?> send() {
-        Attempt attempt;
+        CheckpointQueue.Attempt attempt;
         StateClaim writer;
         synchronized (this) {
             writer = this.claim.continuing(this.lineage, this.loaded);
-            if (this.inDoubt != null) {
-                attempt = this.inDoubt;
-            }
-            else {
-                attempt = new Attempt(++this.version, Objects.requireNonNull(this.newest),
-                        Attachments.combine(this.attached), hasUnconfirmed() ? this.sequence : 0);
-                this.attached = List.of();
-                this.inDoubt = attempt.attachments().isEmpty() ? null : attempt;
-            }
+            attempt = this.queue.nextAttempt();
         }
         return submit(writer, attempt).handle((stamp, failure) -> {
             this.lastFailure = failure;
             if (failure != null) {
                 this.checkpoints.failed(this.claim, failure);
             }
-            if (settle(stamp, attempt.version(), attempt.state(), attempt.confirms()) && stamp != null) {
+            if (settle(attempt, stamp) && stamp != null) {
                 this.checkpoints.refused();
                 this.onSuperseded.accept(stamp.epoch());
             }
@@ -499,10 +445,10 @@ public final class CheckpointWriter {
         });
     }
 
-    private CompletionStage<StateStore.Stamp> submit(StateClaim writer, Attempt attempt) {
+    private CompletionStage<StateStore.Stamp> submit(StateClaim writer, CheckpointQueue.Attempt attempt) {
         try {
             if (this.store instanceof StateRow row) {
-                return row.commit(writer, this.writtenVersion, attempt.version(), attempt.state(),
+                return row.commit(writer, this.queue.writtenVersion(), attempt.version(), attempt.state(),
                         attempt.attachments());
             }
             return (attempt.confirms() > 0) ? this.store.confirm(writer, attempt.version(), attempt.state())
@@ -516,29 +462,27 @@ public final class CheckpointWriter {
     /**
      * Apply the store's response, and return whether the store rejected the write because
      * another claim owns the state.
+     * @param stamp the response, or {@code null} if the write has failed
      */
-    private synchronized boolean settle(StateStore.@Nullable Stamp stamp, long attempt, byte[] state, long confirms) {
+    private synchronized boolean settle(CheckpointQueue.Attempt attempt, StateStore.@Nullable Stamp stamp) {
         this.failures = (stamp == null) ? this.failures + 1 : 0;
         if (stamp == null) {
             return false;
         }
-        if (stamp.epoch() == this.claim.epoch() && stamp.version() == attempt) {
-            this.inDoubt = null;
-            setWritten(state);
-            this.writtenVersion = attempt;
-            this.confirmed = Math.max(this.confirmed, confirms);
-            this.newest = (this.newest == state) ? null : this.newest;
+        boolean owned = stamp.epoch() == this.claim.epoch();
+        if (owned && stamp.version() == attempt.version()) {
+            this.queue.accepted(attempt);
             this.checkpoints.written(this.claim.key());
         }
-        else if (stamp.epoch() == this.claim.epoch() && stamp.version() > attempt && this.inDoubt == null) {
-            this.version = stamp.version();
+        else if (owned && stamp.version() > attempt.version() && !this.queue.isInDoubt()) {
+            this.queue.retryAbove(stamp.version());
         }
         else {
-            this.refused = true;
-            this.newest = null;
+            this.status = Status.REJECTED;
+            this.queue.discard();
         }
         signalProgress();
-        return this.refused;
+        return this.status == Status.REJECTED;
     }
 
     /**
@@ -553,42 +497,27 @@ public final class CheckpointWriter {
         else {
             put(state);
         }
-        await(() -> this.written == state, longest, true);
+        WriteWaits.await(this.permit, () -> progressUntilWritten(state), longest, true);
         synchronized (this) {
-            if (this.written != state && Thread.interrupted()) {
+            if (this.queue.written() != state && Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            return this.written == state;
-        }
-    }
-
-    /**
-     * Wait for the store's response by blocking on its future instead of this object's
-     * monitor. A future wakes a virtual thread directly, whereas a monitor needs another
-     * thread to do so.
-     */
-    private static void awaitResponse(CompletionStage<?> answer, Duration longest) throws InterruptedException {
-        try {
-            answer.toCompletableFuture().get(longest.toNanos(), TimeUnit.NANOSECONDS);
-        }
-        catch (ExecutionException | TimeoutException ex) {
-            // The caller checks next whether the state was written.
+            return this.queue.written() == state;
         }
     }
 
     private synchronized boolean putIfIdle(byte[] state) {
-        if (this.writing || this.refused || this.closed || this.failures > 0) {
+        if (this.writing || this.status != Status.OPEN || this.failures > 0) {
             return false;
         }
-        this.newest = state;
-        this.sequence++;
+        this.queue.put(state);
         this.checkpoints.taken();
         this.writing = true;
         return true;
     }
 
     private synchronized void sent() {
-        if (this.newest == null) {
+        if (this.queue.isEmpty()) {
             stopWriting();
         }
         else {
@@ -604,19 +533,19 @@ public final class CheckpointWriter {
     boolean flush(Duration longest) {
         awaitWritten(longest);
         synchronized (this) {
-            this.closed = true;
-            return this.newest == null;
+            changeStatus(Status.CLOSED);
+            return this.queue.isEmpty();
         }
     }
 
     /** Return whether a write with attachments is outstanding. */
     synchronized boolean hasAttachments() {
-        return this.inDoubt != null || !this.attached.isEmpty();
+        return this.queue.hasAttachments();
     }
 
     /** Return whether all checkpoints are stored and no write is in flight. */
     synchronized boolean isClean() {
-        return this.newest == null && !this.writing && this.failures == 0;
+        return this.queue.isEmpty() && !this.writing && this.failures == 0;
     }
 
 }
