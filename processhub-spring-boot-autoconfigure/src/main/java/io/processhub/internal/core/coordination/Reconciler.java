@@ -68,7 +68,7 @@ record Reconciler(LocalMember member, LocalChildren children, Registry registry,
     boolean hasHandedOver() {
         if (this.quorum.status().isMissing()) {
             return (this.quorum.status().isGivenUp() || !this.quorum.isNeeded())
-                    && this.children.all().allMatch((child) -> child.isStuck() || !child.phase().hasThread());
+                    && this.children.all().allMatch((child) -> child.run().isStuck() || !child.phase().hasThread());
         }
         return this.requests.startHandler().isEmpty() && this.registry.calls().isEmpty() && this.member.work().isEmpty()
                 && this.postponed.isEmpty() && !this.quorum.isNeeded()
@@ -77,7 +77,7 @@ record Reconciler(LocalMember member, LocalChildren children, Registry registry,
 
     /** Return whether this member's only claims are those of stuck children. */
     private boolean holdsNothingButStuckChildren() {
-        return this.children.all().allMatch(LocalChild::isStuck) && this.registry.view()
+        return this.children.all().allMatch((local) -> local.run().isStuck()) && this.registry.view()
             .list(this.member.self(), "", Integer.MAX_VALUE)
             .stream()
             .allMatch((row) -> this.children.has(row.key()));
@@ -89,7 +89,7 @@ record Reconciler(LocalMember member, LocalChildren children, Registry registry,
      */
     private void suspend(ChildKey key) {
         LocalChild child = this.children.get(key);
-        if (child != null && child.isRunningOrFreezing()) {
+        if (child != null && child.run().isRunningOrFreezing()) {
             this.children.abort(child);
         }
     }
@@ -99,7 +99,8 @@ record Reconciler(LocalMember member, LocalChildren children, Registry registry,
         this.postponed.soon(key);
         ChildRecord row = this.registry.view().get(key);
         LocalChild child = this.children.get(key);
-        if (row != null && child != null && row.claimOf(this.member.self()) == null && child.isRunningOrFreezing()) {
+        if (row != null && child != null && row.claimOf(this.member.self()) == null
+                && child.run().isRunningOrFreezing()) {
             this.localClaims.lostClaim(row, child, null);
         }
     }

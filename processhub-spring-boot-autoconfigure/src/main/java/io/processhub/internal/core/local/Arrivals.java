@@ -184,7 +184,7 @@ public final class Arrivals {
             this.arrivals.remove(child.key());
         }
         if (prepared || child.isArriving()) {
-            child.setConnecting(true);
+            child.beginConnecting();
         }
     }
 
@@ -194,7 +194,7 @@ public final class Arrivals {
      */
     public void endConnecting(LocalChild child) {
         if (child.isConnecting()) {
-            child.setConnecting(false);
+            child.endConnecting();
             this.member.membership().others().forEach((member) -> arrived(member.node(), child.key()));
         }
     }

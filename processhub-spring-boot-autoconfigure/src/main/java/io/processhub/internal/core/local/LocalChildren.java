@@ -68,7 +68,7 @@ public final class LocalChildren {
     /** Return whether a child has not ended within its grace period. */
     public boolean isStuck(ChildKey key) {
         LocalChild child = get(key);
-        return child != null && child.isStuck();
+        return child != null && child.run().isStuck();
     }
 
     /** Return whether no child has a thread. */
@@ -115,12 +115,12 @@ public final class LocalChildren {
     /** Stop a child that has lost the right to run, without waiting for its I/O. */
     public void abort(LocalChild child) {
         this.stopped.add(child.key());
-        child.stopping();
+        child.run().stopping();
         this.member.outbox().add(child.stop(false));
     }
 
     public void stopToMove(LocalChild child) {
-        child.stopping();
+        child.run().stopping();
         this.member.outbox().add(child.stop(true));
     }
 
@@ -129,7 +129,7 @@ public final class LocalChildren {
      * @param forced {@code true} if the child must not defer the request
      */
     public void freeze(LocalChild child, boolean forced) {
-        child.freezing();
+        child.run().freezing();
         this.member.outbox().add(new Effect.FreezeChild(child.key(), child.startEpoch(), child.incarnation(), forced));
     }
 

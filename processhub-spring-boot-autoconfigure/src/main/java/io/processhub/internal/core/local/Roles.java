@@ -58,7 +58,7 @@ public record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls str
     public boolean isTakenAway(LocalChild child) {
         long granted = this.quorum.lease().epochOf(child.key());
         return isFenced(child.key(), child.role())
-                && (child.needsEpochs() ? granted < child.epoch() : granted != child.epoch());
+                && (child.run().needsEpochs() ? granted < child.epoch() : granted != child.epoch());
     }
 
     /**

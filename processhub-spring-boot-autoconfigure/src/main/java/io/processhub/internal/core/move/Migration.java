@@ -148,7 +148,7 @@ public final class Migration {
             this.member.later(this.strategies.migrationTimeout().plus(this.strategies.retention()),
                     () -> retireAnyway(row.key(), move));
         }
-        Duration timeout = child.heartbeatTimeout();
+        Duration timeout = child.condition().heartbeatTimeout();
         if (target != null && timeout != null && this.roles.overlaps(child)) {
             this.successors.expect(row.key(), held.epoch(), target, this.strategies.migrationTimeout().plus(timeout));
         }
@@ -264,7 +264,7 @@ public final class Migration {
         return this.moves.moving((key, move) -> {
             LocalChild child = this.children.get(key);
             return child != null
-                    && (child.isStuck() || child.phase() == ChildPhase.STOPPING && move.isLeavingSince(before));
+                    && (child.run().isStuck() || child.phase() == ChildPhase.STOPPING && move.isLeavingSince(before));
         });
     }
 
@@ -400,7 +400,7 @@ public final class Migration {
     /** Resume a child that has deferred its move or cannot hand over its state. */
     public void onMoveRejected(CoordinatorInput.MoveRejected refused) {
         LocalChild child = this.children.find(refused.key(), refused.epoch(), refused.incarnation());
-        if (child == null || !child.resume()) {
+        if (child == null || !child.run().resume()) {
             return;
         }
         this.member.work().soon(refused.key());

@@ -48,7 +48,7 @@ public record Lender(LocalMember member, LocalChildren children, StrategyCalls s
     }
 
     private WorkStatus status(LocalChild child, Member borrower) {
-        boolean onLoan = !child.isStuck() && this.moves.isPromisedToOther(child.key(), borrower.id());
+        boolean onLoan = !child.run().isStuck() && this.moves.isPromisedToOther(child.key(), borrower.id());
         return onLoan ? WorkStatus.ON_LOAN : child.status(this.member.now());
     }
 

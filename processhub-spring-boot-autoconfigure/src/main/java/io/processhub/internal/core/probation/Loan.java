@@ -71,7 +71,7 @@ final class Loan {
         else if (row == null || row.isRemoved() || row.isPaused() || (child == null && this.arrived)) {
             end(Result.LOST);
         }
-        else if ((child == null || child.isStuck() || !child.condition().isRunning())
+        else if ((child == null || child.run().isStuck() || !child.condition().isRunning())
                 && this.member.hasElapsed(waiting ? this.tolerance : this.tolerance.plus(STARTING_TIME), this.since)) {
             end((this.arrived || this.error != null) ? Result.FAILED : Result.LOST);
         }

@@ -65,7 +65,8 @@ public final class ReplicaCondition {
      */
     private @Nullable Instant runningSince;
 
-    private boolean sendsHeartbeats;
+    /** The heartbeat timeout of the last instance that has started, if it has one. */
+    private @Nullable Duration heartbeatTimeout;
 
     /** Whether the instance has sent a heartbeat since it became active. */
     private boolean heartbeat;
@@ -155,13 +156,25 @@ public final class ReplicaCondition {
         this.backingOff = false;
     }
 
-    public void up(Instant now, boolean sendsHeartbeats) {
+    public void up(Instant now, @Nullable Duration heartbeatTimeout) {
         if (!this.heartbeat) {
             quiet(now);
         }
         this.runningSince = now;
         this.workingSince = Objects.requireNonNullElse(this.workingSince, now);
-        this.sendsHeartbeats = sendsHeartbeats;
+        this.heartbeatTimeout = heartbeatTimeout;
+    }
+
+    /**
+     * Return the heartbeat timeout, or {@code null} if there is none or the child has
+     * never run.
+     */
+    public @Nullable Duration heartbeatTimeout() {
+        return this.heartbeatTimeout;
+    }
+
+    private boolean sendsHeartbeats() {
+        return this.heartbeatTimeout != null;
     }
 
     /** Return whether the latest instance has begun to run. */
@@ -261,7 +274,7 @@ public final class ReplicaCondition {
     }
 
     private boolean needsHeartbeat() {
-        return this.sendsHeartbeats && this.role == Role.ACTIVE;
+        return sendsHeartbeats() && this.role == Role.ACTIVE;
     }
 
     /** Return how long the instance has run in its role. */
@@ -299,7 +312,7 @@ public final class ReplicaCondition {
         if (this.failedEarly && !hasWorked(now)) {
             return WorkStatus.DOWN;
         }
-        boolean quiet = this.sendsHeartbeats && !Instant.MAX.equals(this.heartbeatsUntil);
+        boolean quiet = sendsHeartbeats() && !Instant.MAX.equals(this.heartbeatsUntil);
         return !isRunning() ? WorkStatus.STARTING : quiet ? WorkStatus.QUIET : WorkStatus.WORKING;
     }
 

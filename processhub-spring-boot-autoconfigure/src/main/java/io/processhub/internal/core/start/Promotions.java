@@ -124,7 +124,7 @@ public record Promotions(LocalMember member, LocalChildren children, MapCalls ca
             }
             return true;
         }
-        if (child.isRenewedBy(claim) && row.startId() == child.startId()) {
+        if (child.run().isRenewedBy(claim) && row.startId() == child.startId()) {
             follow(child, claim);
             return true;
         }
@@ -155,7 +155,7 @@ public record Promotions(LocalMember member, LocalChildren children, MapCalls ca
         if (claim.role() == Role.ACTIVE || !child.phase().hasThread()) {
             follow(child, claim);
         }
-        else if (child.isRunningOrFreezing()) {
+        else if (child.run().isRunningOrFreezing()) {
             this.children.abort(child);
         }
     }

@@ -117,8 +117,8 @@ public final class Restarts {
             if (child == null || !child.isStarting()) {
                 this.starting.remove(key);
             }
-            else if (!child.isOverdue() && (child.phase() == ChildPhase.QUEUED || marked++ < this.marks)) {
-                child.markOverdue();
+            else if (!child.run().isOverdue() && (child.phase() == ChildPhase.QUEUED || marked++ < this.marks)) {
+                child.run().markOverdue();
                 this.member.work().soon(key);
             }
         }
@@ -175,7 +175,7 @@ public final class Restarts {
     public void stuck(CoordinatorInput.ChildStuck signal) {
         LocalChild child = this.children.find(signal.key(), signal.epoch(), signal.incarnation());
         if (child != null && child.phase() == ChildPhase.STOPPING) {
-            child.markOverdue();
+            child.run().markOverdue();
             this.member.work().soon(signal.key());
             this.member.publishEvent(new ProcessHubEvent.ChildStuck(signal.key(), signal.epoch(), signal.stack()));
         }
@@ -304,7 +304,7 @@ public final class Restarts {
     private boolean enqueue(LocalChild child, boolean automatic) {
         boolean queued = this.limits.enqueue(child, () -> startQueued(child, automatic));
         if (queued) {
-            child.queue();
+            child.run().queue();
         }
         return queued;
     }
@@ -402,7 +402,7 @@ public final class Restarts {
      * possible.
      */
     public void endOutdated(LocalChild child) {
-        if (child.mayFreeze() && this.roles.handsOver(child)) {
+        if (child.run().mayFreeze() && this.roles.handsOver(child)) {
             this.children.freeze(child, true);
         }
         else {
@@ -416,7 +416,7 @@ public final class Restarts {
     public void beginRestart(LocalChild child) {
         child.requestRestart();
         child.clearSuspicion();
-        if (child.isRunningOrFreezing()) {
+        if (child.run().isRunningOrFreezing()) {
             this.children.stop(child);
         }
         else if (child.phase() == ChildPhase.WAITING || child.phase() == ChildPhase.PARKED) {
@@ -434,7 +434,7 @@ public final class Restarts {
         LocalChild child = this.children.find(superseded.key(), superseded.epoch(), superseded.incarnation());
         if (child != null) {
             child.superseded(superseded.by());
-            if (child.isRunningOrFreezing()) {
+            if (child.run().isRunningOrFreezing()) {
                 this.children.abort(child);
             }
             this.member.work().soon(child.key());
@@ -445,7 +445,7 @@ public final class Restarts {
     public void requestEpochs(CoordinatorInput.EpochsRequested request) {
         LocalChild child = this.children.find(request.key(), request.epoch(), request.incarnation());
         if (child != null) {
-            child.requestEpochs(request.above());
+            child.run().requestEpochs(request.above());
             this.member.work().soon(child.key());
         }
     }
@@ -457,8 +457,8 @@ public final class Restarts {
      */
     public void fenced(CoordinatorInput.ChildFenced fenced) {
         LocalChild child = this.children.find(fenced.key(), fenced.epoch(), fenced.incarnation());
-        if (child != null && child.isRunningOrFreezing()) {
-            child.markFenced();
+        if (child != null && child.run().isRunningOrFreezing()) {
+            child.run().markFenced();
             this.children.abort(child);
         }
     }

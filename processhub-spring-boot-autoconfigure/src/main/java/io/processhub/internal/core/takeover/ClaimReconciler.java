@@ -38,7 +38,7 @@ public record ClaimReconciler(LocalMember member, LocalChildren children, MapCal
             this.paused.cancelMove(row, child, claim);
         }
         else if (child != null) {
-            child.setNextPauseAttempt(null);
+            child.run().setNextPauseAttempt(null);
         }
         if (child != null && (claim == null || !this.promotions.follows(child, row, claim))) {
             child = lostClaim(row, child, claim);
@@ -72,7 +72,7 @@ public record ClaimReconciler(LocalMember member, LocalChildren children, MapCal
 
             return null;
         }
-        if (child.isRunningOrFreezing() && !this.migration.isRetiring(row)) {
+        if (child.run().isRunningOrFreezing() && !this.migration.isRetiring(row)) {
             this.member.publishEvent(new ProcessHubEvent.DuplicateResolved(child.key(), child.epoch(),
                     (own != null) ? own : row.active().orElse(null)));
             if (!this.quorum.voting().isRequired() && !row.isRemoved() && row.active().isPresent()) {
@@ -106,7 +106,7 @@ public record ClaimReconciler(LocalMember member, LocalChildren children, MapCal
             this.restarts.beginRestart(child);
         }
         this.restarts.followActive(row, claim, child);
-        if (child.isRunningOrFreezing() && this.roles.isTakenAway(child) && !this.migration.isRetiring(row)) {
+        if (child.run().isRunningOrFreezing() && this.roles.isTakenAway(child) && !this.migration.isRetiring(row)) {
             this.children.abort(child);
             return;
         }
@@ -119,17 +119,17 @@ public record ClaimReconciler(LocalMember member, LocalChildren children, MapCal
         }
         else if (child.phase() == ChildPhase.COMPLETED) {
             this.calls.add(new RegistryCommand.Complete(row.key(), claim.member(), claim.epoch(),
-                    this.member.nowAsRemoval(), child.ending()));
+                    this.member.nowAsRemoval(), child.run().ending()));
         }
         else if (row.isRemoved() && !child.phase().hasThread()) {
             this.claims.release(row, claim);
         }
-        else if (row.isRemoved() && child.isRunningOrFreezing()) {
+        else if (row.isRemoved() && child.run().isRunningOrFreezing()) {
             this.children.stop(child);
         }
-        else if (child.needsEpochs()) {
+        else if (child.run().needsEpochs()) {
 
-            this.claims.renew(row, claim, child.epochsAbove()).ifPresent(child::renewing);
+            this.claims.renew(row, claim, child.run().epochsAbove()).ifPresent(child.run()::renewing);
         }
         else if (child.needsRelocation()) {
             this.relocator.add(row);
@@ -150,13 +150,14 @@ public record ClaimReconciler(LocalMember member, LocalChildren children, MapCal
      * it runs under. The child has yet to switch to that claim, or to end.
      */
     private void reconcileNewerClaim(ChildRecord row, Claim claim, LocalChild child) {
-        if (child.isRunningOrFreezing() && (row.isRemoved() || row.isPaused())) {
+        if (child.run().isRunningOrFreezing() && (row.isRemoved() || row.isPaused())) {
             this.children.stop(child);
         }
         else if (child.phase() == ChildPhase.RUNNING && this.roles.isAhead(row.key(), claim)) {
             this.claims.renew(row, claim, child.supersededBy());
         }
-        else if (child.phase() == ChildPhase.RUNNING && child.isOverdue() && claim.state() == Claim.State.RUNNING) {
+        else if (child.phase() == ChildPhase.RUNNING && child.run().isOverdue()
+                && claim.state() == Claim.State.RUNNING) {
             this.calls.add(new RegistryCommand.Update(row.key(), claim.member(), claim.epoch(), Claim.State.STARTING,
                     claim.incarnation(), claim.problem()));
         }

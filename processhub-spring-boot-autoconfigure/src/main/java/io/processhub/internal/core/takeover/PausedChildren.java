@@ -56,7 +56,7 @@ public record PausedChildren(LocalMember member, LocalChildren children, Roles r
      * running and is asked again, unless this member is leaving.
      */
     private void saveAndEnd(LocalChild child) {
-        Instant next = child.nextPauseAttempt();
+        Instant next = child.run().nextPauseAttempt();
         if (next != null && this.member.isDraining()) {
             this.member.warn("Paused child " + child.key() + " cannot save its state, but this member is leaving. "
                     + "When it is resumed, it starts from its last checkpoint, or without state.");
@@ -67,7 +67,7 @@ public record PausedChildren(LocalMember member, LocalChildren children, Roles r
                 this.member.warn("Child " + child.key() + " is paused but still running, because its state could not "
                         + "be saved; retrying (processhub.migration.hot-swap.on-handover-failure).");
             }
-            child.setNextPauseAttempt(this.member.now().plus(RETRY_INTERVAL));
+            child.run().setNextPauseAttempt(this.member.now().plus(RETRY_INTERVAL));
             ChildKey key = child.key();
             this.member.later(RETRY_INTERVAL, () -> this.member.work().soon(key));
             this.children.freeze(child, true);

@@ -109,14 +109,14 @@ class ReplicaConditionTest {
 
     private ReplicaCondition start(Claim claim, boolean heartbeats) {
         ReplicaCondition replica = new ReplicaCondition(ChildKey.of("child"), claim, POLICY);
-        replica.up(this.now, heartbeats);
+        replica.up(this.now, heartbeats ? Duration.ofMinutes(1) : null);
         return replica;
     }
 
     private void restart(ReplicaCondition replica, ExitReason reason, boolean heartbeats) {
         replica.exited(reason, this.now);
         replica.starting();
-        replica.up(this.now, heartbeats);
+        replica.up(this.now, heartbeats ? Duration.ofMinutes(1) : null);
     }
 
     private static Condition conditionOf(ReplicaCondition replica) {
