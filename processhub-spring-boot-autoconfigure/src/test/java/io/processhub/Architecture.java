@@ -89,12 +89,12 @@ final class Architecture {
             "BeanLifecycle -> ChildTimers", "BeanLifecycle -> HandoverBinding", "BeanLifecycle -> Passivation",
             "Callee -> WorkHandle", "ChildHost -> ChildTimers", "ChildHost -> ProgressBoard",
             "ChildIdentity -> WorkHandle", "EntityRetirement -> ChildTimers", "EntityRetirement -> EntityMaintenance",
-            "ExecutionState -> ClaimStatus", "Incarnation -> ChildTimers", "Incarnation -> HandoverBinding",
-            "Incarnation -> TimedChild", "Incarnation -> WorkHandle", "IncarnationContext -> HandoverBinding",
-            "IncarnationContext -> ProgressBoard", "IncarnationContext -> WorkHandle",
-            "InvocationExecution -> WorkHandle", "MailboxExecution -> WorkHandle", "MessageExecution -> WorkHandle",
-            "MigrationPause -> HandoverBinding", "MigrationPause -> StatefulBean", "PrewarmedBeans -> HandoverType",
-            "RunningWork -> WorkHandle", "TaskExecution -> WorkHandle");
+            "ExecutionState -> ClaimStatus", "Incarnation -> ChildTimers", "Incarnation -> TimedChild",
+            "IncarnationContext -> HandoverBinding", "IncarnationContext -> ProgressBoard",
+            "IncarnationContext -> WorkHandle", "InvocationExecution -> WorkHandle",
+            "MailboxAdapter -> HandoverBinding", "MailboxExecution -> WorkHandle", "MainThread -> WorkHandle",
+            "MessageExecution -> WorkHandle", "MigrationPause -> HandoverBinding", "MigrationPause -> StatefulBean",
+            "PrewarmedBeans -> HandoverType", "RunningWork -> WorkHandle", "TaskExecution -> WorkHandle");
 
     private static final Map<String, Set<String>> TIME_AND_RANDOMNESS = Map.of("java.lang.System",
             Set.of("currentTimeMillis", "nanoTime", "getLogger", "out", "err"), "java.lang.Math", Set.of("random"),

@@ -334,7 +334,7 @@ final class SimEntity {
         }
     }
 
-    /** Write the last state, like {@code Incarnation.end} and {@code ChildState.end}. */
+    /** Write the last state, like {@code MainThread.end} and {@code ChildState.end}. */
     private void end() {
         this.busy = true;
         export();

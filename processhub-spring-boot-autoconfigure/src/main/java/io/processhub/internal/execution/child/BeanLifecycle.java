@@ -60,7 +60,8 @@ record BeanLifecycle(Incarnation child, ChildHost host) {
             handover.recordInitial();
         }
         if (idleTimeout != null) {
-            this.host.timers().addEntity(this.child, new Passivation(this.child, this.child.gate(), idleTimeout));
+            this.host.timers()
+                .addEntity(this.child, new Passivation(this.child, this.child.calls().gate(), idleTimeout));
         }
         if (instance.bean() instanceof AlarmListener) {
             this.host.timers().addAlarm(this.child);
@@ -81,7 +82,8 @@ record BeanLifecycle(Incarnation child, ChildHost host) {
         }
         boolean entity = this.child.idleTimeout() != null;
         // A passivation has exported the state, but callbacks may have run since.
-        if (entity && initialized && (!(reason instanceof ExitReason.Completed) || this.child.hasFinishedCallbacks())
+        if (entity && initialized
+                && (!(reason instanceof ExitReason.Completed) || this.child.calls().hasFinishedCallbacks())
                 && this.child.state() instanceof HandoverBinding handover) {
             guarded("exportState", handover::export);
         }

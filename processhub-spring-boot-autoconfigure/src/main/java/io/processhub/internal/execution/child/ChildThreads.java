@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -324,7 +325,11 @@ public final class ChildThreads {
         return keys.stream()
             .map((key) -> this.journal.find(key,
                     Optional.ofNullable(find(key)).map(Incarnation::runningSince).orElse(0L),
-                    Optional.ofNullable(find(key)).map(Incarnation::lastHeartbeat).orElse(0L), maxFailures))
+                    Optional.ofNullable(find(key))
+                        .map(Incarnation::heartbeats)
+                        .map(HeartbeatWatch::lastHeartbeat)
+                        .orElse(0L),
+                    maxFailures))
             .toList();
     }
 
@@ -344,7 +349,9 @@ public final class ChildThreads {
                 this.running.values()
                     .stream()
                     .filter((child) -> !waiting.contains(child.key()))
-                    .forEach((child) -> child.checkHeartbeat(elapsed));
+                    .map(Incarnation::heartbeats)
+                    .filter(Objects::nonNull)
+                    .forEach((heartbeats) -> heartbeats.check(elapsed));
             }
         });
     }

@@ -1,8 +1,6 @@
 package io.processhub.internal.execution.child;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +9,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
-import io.processhub.ChildProgress;
 import io.processhub.ChildRecord;
 import io.processhub.ChildStateException;
 import io.processhub.Claim;
@@ -20,31 +17,18 @@ import io.processhub.RoleAware;
 import io.processhub.internal.core.key.ChildTraits;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.loop.Effect;
-import io.processhub.internal.core.restart.HeartbeatTimer;
 import io.processhub.internal.execution.chain.CodeOwner;
 import io.processhub.internal.execution.chain.Execution;
 import io.processhub.internal.execution.chain.Kind;
 import io.processhub.internal.execution.entity.TimedChild;
-import io.processhub.internal.execution.mailbox.CallResult;
-import io.processhub.internal.execution.mailbox.Callbacks;
 import io.processhub.internal.execution.mailbox.ChildIdentity;
 import io.processhub.internal.execution.mailbox.ChildMailbox;
-import io.processhub.internal.execution.mailbox.ChildObserver;
-import io.processhub.internal.execution.mailbox.IncomingCall;
-import io.processhub.internal.execution.mailbox.LocalTask;
-import io.processhub.internal.execution.mailbox.MailboxOwner;
-import io.processhub.internal.execution.mailbox.MailboxWork;
-import io.processhub.internal.execution.mailbox.ReplyGate;
 import io.processhub.internal.execution.mailbox.RunningWork;
 import io.processhub.internal.execution.monitor.JvmExit;
-import io.processhub.internal.execution.progress.WorkHandle;
 import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.StateBinding;
-import io.processhub.internal.execution.transaction.TransactionOwner;
 import io.processhub.internal.execution.type.ChildMethods;
 import io.processhub.internal.execution.type.ChildTypes;
-import io.processhub.internal.storage.store.Lineage;
-import io.processhub.internal.support.context.StoreWait;
 import io.processhub.internal.support.logging.EscapingLogger;
 import io.processhub.internal.support.logging.FailureText;
 import io.processhub.internal.support.logging.LogText;
@@ -59,11 +43,13 @@ import org.slf4j.Logger;
  * ends. Each restart or migration creates a new incarnation. The methods that control an
  * incarnation may be called from any thread and do not block.
  * <p>
- * This class owns the main thread and the mailbox. {@link BeanLifecycle} connects the
- * bean to the hub's features, {@link MigrationPause} handles a move, and
+ * This class starts and stops the child, and reports its start and end to the
+ * coordinator. Its parts do the rest: {@link MainThread} runs the bean,
+ * {@link MailboxAdapter} owns the mailbox and the callbacks, {@link HeartbeatWatch}
+ * detects missing heartbeats, {@link MigrationPause} handles a move, and
  * {@link EntityRetirement} handles a deletion or a failed activation.
  */
-public final class Incarnation implements TimedChild, MailboxOwner {
+public final class Incarnation implements TimedChild {
 
     private static final Logger log = EscapingLogger.of(Incarnation.class);
 
@@ -80,8 +66,6 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     private final PrewarmedBeans prewarmedBeans;
 
     private final Predicate<ChildKey> claimed;
-
-    private final ReplyGate gate;
 
     private final ChildIdentity main;
 
@@ -101,7 +85,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     private volatile boolean offersState;
 
-    private volatile ChildMailbox mailbox;
+    private final MailboxAdapter calls;
 
     private final LifecycleNotifier lifecycleNotifier;
 
@@ -110,18 +94,10 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     /** When the bean began to run, in milliseconds since 1970, or 0 until then. */
     private volatile long runningSince;
 
-    private final @Nullable HeartbeatTimer heartbeats;
-
-    /** Whether the customizers have returned, which starts the heartbeat timer. */
-    private volatile boolean customized;
+    private final @Nullable HeartbeatWatch heartbeats;
 
     /** Why the child has to end, if it has missed a heartbeat or a callback. */
     private volatile ExitReason.@Nullable Failed failure;
-
-    private volatile @Nullable Callbacks callbacks;
-
-    /** Whether {@code onDeactivate} has run early, while callbacks could still commit. */
-    private boolean deactivated;
 
     /** Created on first use, so that it costs a running child no memory. */
     private volatile @Nullable EntityRetirement retirement;
@@ -144,21 +120,17 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.main = new ChildIdentity(host.monitor(), key());
         this.work = host.supervisor().work().apply(type());
         String name = name();
-        this.executionState = new ExecutionState(host.lease(), threads(name).newThread(() -> runMainThread(null)),
+        this.executionState = new ExecutionState(host.lease(), threads(name).newThread(new MainThread(this)),
                 this::restart);
         this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied,
                 () -> retirement().retire(true));
+        Duration heartbeatTimeout = host.types().heartbeatTimeout(type());
+        this.heartbeats = (heartbeatTimeout != null) ? new HeartbeatWatch(this, heartbeatTimeout) : null;
         this.context = new IncarnationContext(start, this.executionState, this.acting, this.work,
-                host.outputs().progress(), this::onContextUsed, this::onHeartbeat);
-        this.heartbeats = Optional.ofNullable(host.types().heartbeatTimeout(type()))
-            .map(HeartbeatTimer::new)
-            .orElse(null);
-        this.gate = new ReplyGate(() -> claim().state(), host.checkpoints().entities().clock(),
-                host.types().isPipelined(type()));
-
+                host.outputs().progress(), this::onContextUsed, this.heartbeats);
         this.roles = new RoleNotifier(key(), name, host.member().redundancy()::signals);
         this.roles.add(start.claim().role());
-        this.mailbox = newMailbox();
+        this.calls = new MailboxAdapter(this);
     }
 
     /**
@@ -166,8 +138,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * child's thread may be blocked and never notice. The child would then stay alive but
      * accept no calls, because the next call closes its mailbox.
      */
-    @Override
-    public void restart() {
+    void restart() {
         this.host.signal(new CoordinatorInput.ChildFenced(key(), startEpoch(), number()));
     }
 
@@ -178,7 +149,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      */
     private void onContextUsed() {
         if (Thread.currentThread() == thread()) {
-            this.mailbox.signalReady();
+            mailbox().signalReady();
         }
     }
 
@@ -200,7 +171,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return this.start.toRecord(state);
     }
 
-    private String name() {
+    String name() {
         return this.host.member().hubId() + "/" + LogText.inLine(key()) + "#" + number();
     }
 
@@ -208,7 +179,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return this.executionState.thread();
     }
 
-    private long startEpoch() {
+    long startEpoch() {
         return this.start.claim().epoch();
     }
 
@@ -216,77 +187,19 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * Return the thread factory. A CPU-bound child gets platform threads, because as a
      * virtual thread it would monopolize one of the few carrier threads.
      */
-    private Threads threads(String name) {
+    Threads threads(String name) {
         return this.host.types().isCpuBound(this.start.spec().type()) ? Threads.platform(name) : Threads.virtual(name);
-    }
-
-    private ChildMailbox newMailbox() {
-        return new ChildMailbox(this.main, this);
-    }
-
-    @Override
-    public Thread newThread(Runnable call) {
-        return threads(name() + "/call").newThread(call);
-    }
-
-    @Override
-    public @Nullable TransactionOwner transactionOwner() {
-        return this.acting.transactionOwner();
     }
 
     /** Enter the chain for code that does not pass through the mailbox. */
     Execution enter(Kind kind, String operation) {
-        return new Execution(kind,
-                new CodeOwner(key(), type(), this.host.monitor(), this.main, transactionOwner(), this.context),
-                operation)
+        return new Execution(kind, new CodeOwner(key(), type(), this.host.monitor(), this.main,
+                this.acting.transactionOwner(), this.context), operation)
             .begin();
     }
 
-    @Override
-    public boolean isActive() {
-        return this.context.isActive();
-    }
-
-    @Override
-    public boolean holdsClaim() {
-        return this.executionState.holdsClaim();
-    }
-
-    @Override
-    public boolean mayBeFenced() {
-        return this.executionState.mayBeFenced();
-    }
-
-    @Override
-    public ChildObserver.@Nullable EndCallback observe(MailboxWork call) {
-        return this.host.member()
-            .observer()
-            .handle(this.host.member().hubId(), this.context.spec(), call.method(), call.context());
-    }
-
-    @Override
-    public ReplyGate gate() {
-        return this.gate;
-    }
-
-    @Override
-    public RunningWork work() {
+    RunningWork work() {
         return this.work;
-    }
-
-    @Override
-    public void merge(byte[] theirs, Lineage history) {
-        this.context.handover().merge(theirs, history);
-    }
-
-    @Override
-    public void deliver() {
-        this.host.outputs().deliveries().accept(key());
-    }
-
-    @Override
-    public void maintain(IncomingCall call) {
-        retirement().maintain(call);
     }
 
     /** Return the idle timeout if this is an entity, otherwise null. */
@@ -301,15 +214,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return this.retirement;
     }
 
-    @Override
-    public void reply(MailboxWork work, CallResult result) {
-        EntityRetirement retiring = this.retirement;
-        if (retiring != null) {
-            retiring.reply(work, result);
-        }
-        else {
-            work.reply(result);
-        }
+    @Nullable EntityRetirement retirementIfBegun() {
+        return this.retirement;
     }
 
     boolean hasFailedToActivate() {
@@ -327,27 +233,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     @Override
-    public void returnCalls(List<IncomingCall> unstarted) {
-        this.host.outputs().returnedCalls().accept(unstarted);
-    }
-
-    @Override
     public CompletableFuture<Boolean> submit(Kind kind, String operation, boolean retried, Consumer<Object> action) {
-        if (!hasActiveRole()) {
-            return CompletableFuture.completedFuture(false);
-        }
-        ChildObserver.ObservedCall sending = this.host.member()
-            .observer()
-            .send(this.host.member().hubId(), key(), operation);
-        LocalTask task = new LocalTask(kind, state().child(), operation,
-                (sending != null) ? sending.context() : Map.of(), action, retried, new CompletableFuture<>());
-        if (sending != null) {
-            task.executed().thenRun(() -> sending.ending().end(null));
-        }
-        if (!this.mailbox.offer(List.of(task))) {
-            task.drop();
-        }
-        return task.executed();
+        return this.calls.submit(kind, operation, retried, action);
     }
 
     @Override
@@ -363,28 +250,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return this.runningSince;
     }
 
-    long lastHeartbeat() {
-        return (this.heartbeats != null) ? this.heartbeats.lastHeartbeat() : 0;
-    }
-
-    private void onHeartbeat() {
-        if (this.heartbeats != null && hasActiveRole() && this.heartbeats.beat(Time.now().toEpochMilli())) {
-            reportHeartbeats(false);
-        }
-    }
-
-    private void reportHeartbeats(boolean quiet) {
-        this.host.signal(new CoordinatorInput.Heartbeats(key(), startEpoch(), number(), quiet));
-    }
-
-    /** Count the time since the last check, unless the child could not work in it. */
-    void checkHeartbeat(long nanos) {
-        if (this.heartbeats != null && !hasFailed() && hasActiveRole() && this.customized
-                && !StoreWait.isWaiting(thread()) && this.executionState.phase() == ExecutionState.Phase.RUNNING
-                && !this.executionState.mayBeFenced() && !this.work.holdsSections() && !this.acting.loader().isLoading()
-                && this.heartbeats.advance(nanos, () -> reportHeartbeats(true))) {
-            timeOut();
-        }
+    /** Return the watch of the heartbeats, or {@code null} if the child needs none. */
+    @Nullable HeartbeatWatch heartbeats() {
+        return this.heartbeats;
     }
 
     /** Let the child fail because it has sent no heartbeat in time. */
@@ -402,52 +270,15 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return this.failure != null;
     }
 
-    private synchronized Callbacks callbacks(ChildTypes.Instance instance) {
-        Callbacks current = this.callbacks;
-        if (current == null) {
-            current = new Callbacks(this, this.mailbox, instance.bean(), ChildMethods.of(instance.type()),
-                    this.context.spec().shutdown(), this::callbackFailed);
-            this.callbacks = current;
-        }
-        return current;
-    }
-
-    /** Return whether callbacks could run after the child was asked to end. */
-    boolean hasFinishedCallbacks() {
-        Callbacks connected = this.callbacks;
-        return connected != null && connected.hasFinished();
-    }
-
-    private void callbackFailed(Throwable cause) {
-        if (this.executionState.phase() != ExecutionState.Phase.RUNNING) {
-            // A closing client often reports a disconnection, to which the child responds
-            // by throwing.
-            log.debug("A callback of child {} failed while the child was ending; no later one runs.", key(), cause);
-            this.mailbox.close();
-            return;
-        }
+    /** Record a failure outside the main thread, unless the child is ending anyway. */
+    void recordFailure(Throwable cause) {
         if (!hasFailed() && !this.executionState.hasToEnd() && !this.host.member().shutdownFlag().isShuttingDown()) {
             this.failure = failed(cause);
         }
-        this.mailbox.close();
-        restart();
     }
 
-    /**
-     * A {@code run} or {@code onActivate} method connects again, so its earlier proxies
-     * stay closed.
-     */
-    private void resumeCallbacks() {
-        Callbacks continued;
-        synchronized (this) {
-            this.callbacks = (this.initialized != null && !this.initialized.hasRun() && !this.deactivated)
-                    ? this.callbacks : null;
-            continued = this.callbacks;
-        }
-        Optional.ofNullable(continued).ifPresent((kept) -> kept.resume(this.mailbox));
-    }
-
-    private void activate() {
+    /** Activate the bean if it is initialized and has the active role. */
+    void activate() {
         ChildTypes.Instance instance = this.initialized;
         if (instance != null && hasActiveRole()) {
             instance.activate();
@@ -494,8 +325,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             catch (RuntimeException | Error ex) {
                 // Report the child as failed. The operating system may be unable to
                 // create another thread.
-                this.mailbox.close();
-                ended(reason(ex));
+                mailbox().close();
+                ended(exitReason(ex));
             }
         }
     }
@@ -523,11 +354,11 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.lifecycleNotifier.stopping();
         if (orderly) {
             this.executionState.stop(deferredInterrupt());
-            this.mailbox.closeForCalls();
+            mailbox().closeForCalls();
         }
         else {
             this.executionState.stop();
-            this.mailbox.close();
+            mailbox().close();
         }
         this.roles.close();
         this.acting.interrupt();
@@ -564,7 +395,6 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return this.acting;
     }
 
-    @Override
     public IncarnationContext context() {
         return this.context;
     }
@@ -581,7 +411,23 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     @Override
     public ChildMailbox mailbox() {
-        return this.mailbox;
+        return this.calls.mailbox();
+    }
+
+    MailboxAdapter calls() {
+        return this.calls;
+    }
+
+    ExecutionState executionState() {
+        return this.executionState;
+    }
+
+    RoleNotifier roles() {
+        return this.roles;
+    }
+
+    ChildIdentity identity() {
+        return this.main;
     }
 
     boolean isAlive() {
@@ -592,25 +438,49 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return Threads.stack(thread());
     }
 
-    /**
-     * Run the child on its main thread. The exit is always reported to the coordinator,
-     * which otherwise would never restart the child.
-     */
-    private void runMainThread(ChildTypes.@Nullable Instance detached) {
-        // These steps end with the thread, so there is nothing to close.
-        enter(Kind.RUN, "run");
-        ExitReason reason = new ExitReason.Failed("the child ended for an unknown reason");
+    /** Create the bean, or take the one that was prepared for a move. */
+    ChildTypes.Instance createBean() throws Exception {
+        this.lifecycleNotifier.starting();
         try {
-            reason = execute(detached);
+            PrewarmedBeans.PreparedBean bean = this.prewarmedBeans.takeOrBuild(this.start.spec(),
+                    () -> Optional.ofNullable(this.heartbeats).ifPresent(HeartbeatWatch::start));
+            ChildTypes.Instance instance = bean.instance();
+            this.context.built(bean.spec(), instance, () -> this.calls.connectCallbacks(instance));
+            this.lifecycleNotifier.started(null);
+            return instance;
         }
-        finally {
-            if (reason != null) {
-                ended(reason);
-            }
+        catch (Throwable ex) {
+            this.lifecycleNotifier.started(ex);
+            throw ex;
         }
     }
 
-    private void ended(ExitReason reason) {
+    /** Report that the bean has received its state and is about to run. */
+    void initialized(ChildTypes.Instance instance) {
+        this.runningSince = Time.now().toEpochMilli();
+        this.initialized = instance;
+        // Introspect the class now, because that is slow the first time. Reporting the
+        // start may stop the child on its previous member, so this one must be ready by
+        // then.
+        ChildMethods.of(instance.type());
+        this.host.signal(new CoordinatorInput.ChildUp(key(), startEpoch(), number(),
+                this.host.types().heartbeatTimeout(type())));
+    }
+
+    boolean isInitialized() {
+        return this.initialized != null;
+    }
+
+    /** Record that the child continues on this member, because its move has failed. */
+    void resumed() {
+        this.lifecycleNotifier.resumed();
+        if (this.heartbeats != null) {
+            this.heartbeats.restart();
+        }
+    }
+
+    /** Release the incarnation, and report its end to the coordinator. */
+    void ended(ExitReason reason) {
         Runnable subscription = this.unsubscribe;
         if (subscription != null) {
             subscription.run();
@@ -632,7 +502,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             this.executionState.cancelInterrupt();
             Threads.virtual(name() + "/end").start(() -> {
                 try {
-                    this.mailbox.end(this.context.spec().shutdown());
+                    mailbox().end(this.context.spec().shutdown());
                     this.acting.end();
                 }
                 finally {
@@ -643,76 +513,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return exiting;
     }
 
-    /**
-     * Start the child, or continue a child whose previous main thread has exited because
-     * it has no {@code run} method.
-     * @return why the child has ended, or {@code null} if it keeps serving calls without
-     * a main thread
-     */
-    private @Nullable ExitReason execute(ChildTypes.@Nullable Instance detached) {
-        ChildTypes.Instance instance = detached;
-        ExitReason reason = new ExitReason.Stopped();
-        try {
-            if (instance == null) {
-                try (Execution _ = enter(Kind.LIFECYCLE, "its initialization")) {
-                    instance = create();
-                    prepare(instance);
-                }
-                openRoles(instance.bean());
-            }
-            reason = instance.hasRun() ? run(instance) : serve(instance, detached != null);
-        }
-        catch (Throwable ex) {
-            reason = reason(ex);
-        }
-        finally {
-            if (reason != null) {
-                end(instance, reason);
-            }
-        }
-        return reason;
-    }
-
-    /**
-     * Serve a child that has no {@code run} method: open its mailbox, or handle a request
-     * to pause or end.
-     */
-    private @Nullable ExitReason serve(ChildTypes.Instance instance, boolean resumed) throws Exception {
-        ExitReason reason = resumed ? returned(instance, null) : null;
-        while (reason == null) {
-            if (this.executionState.phase() == ExecutionState.Phase.RUNNING) {
-                this.mailbox.open(instance.bean(), ChildMethods.of(instance.type()));
-                activate();
-                if (this.executionState.detach(() -> reattach(instance))) {
-                    return null;
-                }
-            }
-            reason = returned(instance, null);
-        }
-        return reason;
-    }
-
-    private Thread reattach(ChildTypes.Instance instance) {
-        // Use a virtual thread even for a CPU-bound child, because starting one cannot
-        // fail for lack of native threads.
-        return Threads.virtual(name()).newThread(() -> runMainThread(instance));
-    }
-
-    private void prepare(ChildTypes.Instance instance) throws Exception {
-        if (!new BeanLifecycle(this, this.host).initialize(instance)) {
-            return;
-        }
-        this.runningSince = Time.now().toEpochMilli();
-        this.initialized = instance;
-        // Introspect the class now, because that is slow the first time. Reporting the
-        // start may stop the child on its previous member, so this one must be ready by
-        // then.
-        ChildMethods.of(instance.type());
-        this.host.signal(new CoordinatorInput.ChildUp(key(), startEpoch(), number(),
-                this.host.types().heartbeatTimeout(type())));
-    }
-
-    private void openRoles(Object bean) {
+    void openRoles(Object bean) {
         if (bean instanceof RoleAware aware) {
             this.roles.open((role) -> {
                 try (Execution _ = enter(Kind.ROLE_CHANGE, "onRole")) {
@@ -725,122 +526,11 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         }
     }
 
-    private void end(ChildTypes.@Nullable Instance instance, ExitReason reason) {
-        CurrentWork.setMainThreadOf(null);
-        this.roles.end();
-        // A promotion may have taken effect after the run method returned.
-        endWork();
-        this.mailbox.end(this.context.spec().shutdown());
-        BeanLifecycle lifecycle = new BeanLifecycle(this, this.host);
-        lifecycle.closeState(reason, this.initialized != null, this.executionState);
-        if (instance != null) {
-            lifecycle.destroy(instance, this.initialized != null && !this.deactivated);
-        }
-        this.acting.releaseFence();
-    }
-
     /**
-     * Invoke the child's {@code run} method, and invoke it again after a failed move.
-     * Keep this method small: every stack frame between the thread's entry point and the
-     * child occupies memory for as long as the child runs.
+     * Determine why the child ends, and log a failure.
+     * @param thrown the exception on its main thread, if any
      */
-    private ExitReason run(ChildTypes.Instance instance) throws Exception {
-        while (true) {
-            Throwable thrown = null;
-            try {
-                if (this.executionState.phase() == ExecutionState.Phase.RUNNING) {
-                    this.mailbox.openWhenReady(instance.bean(), ChildMethods.of(instance.type()));
-                    activate();
-                    this.main.swapWork(new WorkHandle(key(), "run"));
-                    instance.process().run(this.context);
-                    state().requireNoChangeInPlace();
-                }
-            }
-            catch (Throwable ex) {
-                thrown = ex;
-            }
-            ExitReason reason = returned(instance, thrown);
-            if (reason != null) {
-                return reason;
-            }
-        }
-    }
-
-    /**
-     * Handle the return of the {@code run} method.
-     * @return the exit reason, or {@code null} if the child resumes
-     */
-    private @Nullable ExitReason returned(ChildTypes.Instance instance, @Nullable Throwable thrown) throws Exception {
-        long deadline = Time.after(this.executionState.timeLeft(this.context.spec().shutdown()));
-        this.executionState.returned();
-        ExitReason reason = reason(thrown);
-        Callbacks connected = this.callbacks;
-        boolean notified = false;
-        if (connected != null) {
-            notified = !(reason instanceof ExitReason.Failed) && closeClient(instance, connected, deadline);
-            this.mailbox.end(Time.since(deadline).negated());
-            Throwable loss = connected.loss();
-            // A child has not done its work if an event that it has accepted is missing.
-            reason = (loss != null && reason instanceof ExitReason.Completed && instance.hasRun()) ? reason(loss)
-                    : reason;
-        }
-        endRun(reason);
-        this.mailbox.end(Time.since(deadline).negated());
-        notified |= endWork();
-        if (this.executionState.phase() != ExecutionState.Phase.FROZEN || !freezing().handOverOrResume()) {
-            return reason;
-        }
-        this.lifecycleNotifier.resumed();
-        Optional.ofNullable(this.heartbeats).ifPresent(HeartbeatTimer::restart);
-        this.mailbox = newMailbox();
-        resumeCallbacks();
-        if (this.deactivated) {
-            new BeanLifecycle(this, this.host).reactivate(instance);
-            this.deactivated = false;
-        }
-        if (notified) {
-            this.roles.resumeWork();
-        }
-        return null;
-    }
-
-    /**
-     * In a planned stop, invoke the remaining methods in which the child may close its
-     * client, and then finish its callbacks. Otherwise, those methods run after the state
-     * is closed.
-     * @return whether the child was notified of the end of its active role
-     */
-    private boolean closeClient(ChildTypes.Instance instance, Callbacks connected, long deadline) {
-        this.mailbox.closeForCalls();
-        if (!this.mailbox.runsCallbacks() || this.executionState.isRevoked()) {
-            return false;
-        }
-        if (!this.mailbox.awaitCalls(Time.since(deadline).negated())) {
-            this.mailbox.end(Duration.ZERO);
-            return false;
-        }
-        boolean notified = endWork();
-        this.deactivated = this.initialized != null && new BeanLifecycle(this, this.host).deactivate(instance);
-        connected.finish();
-        return notified;
-    }
-
-    private boolean endWork() {
-        return hasActiveRole() && this.host.member().redundancy().hasOneActive() && this.roles.endWork();
-    }
-
-    private void endRun(ExitReason reason) {
-        WorkHandle run = this.main.swapWork(null);
-        if (run != null) {
-            run.end(switch (reason) {
-                case ExitReason.Completed _ -> ChildProgress.Status.COMPLETED;
-                case ExitReason.Failed _ -> ChildProgress.Status.FAILED;
-                case ExitReason.Stopped _ -> ChildProgress.Status.LOST;
-            });
-        }
-    }
-
-    private ExitReason reason(@Nullable Throwable thrown) {
+    ExitReason exitReason(@Nullable Throwable thrown) {
         if (this.failure != null) {
             return this.failure;
         }
@@ -855,22 +545,6 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             return retirement().activationFailed(thrown);
         }
         return (thrown != null) ? failed(thrown) : new ExitReason.Completed();
-    }
-
-    private ChildTypes.Instance create() throws Exception {
-        this.lifecycleNotifier.starting();
-        try {
-            PrewarmedBeans.PreparedBean bean = this.prewarmedBeans.takeOrBuild(this.start.spec(),
-                    () -> this.customized = true);
-            ChildTypes.Instance instance = bean.instance();
-            this.context.built(bean.spec(), instance, () -> callbacks(instance));
-            this.lifecycleNotifier.started(null);
-            return instance;
-        }
-        catch (Throwable ex) {
-            this.lifecycleNotifier.started(ex);
-            throw ex;
-        }
     }
 
     boolean isFirstFailure(String event, Throwable failure) {

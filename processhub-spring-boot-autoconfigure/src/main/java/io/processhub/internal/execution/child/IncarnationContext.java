@@ -49,7 +49,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     private final Runnable onUse;
 
-    private final Runnable onHeartbeat;
+    private final @Nullable HeartbeatWatch heartbeats;
 
     private volatile boolean hasAlarms;
 
@@ -78,8 +78,8 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
      * checkpoint or sleeps
      */
     IncarnationContext(Effect.StartChild start, ExecutionState executionState, ActingClaim acting, RunningWork work,
-            ProgressBoard progress, Runnable onUse, Runnable onHeartbeat) {
-        this.onHeartbeat = onHeartbeat;
+            ProgressBoard progress, Runnable onUse, @Nullable HeartbeatWatch heartbeats) {
+        this.heartbeats = heartbeats;
         this.progress = progress;
         this.work = work;
         this.spec = start.spec();
@@ -175,7 +175,9 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     @Override
     public void heartbeat() {
-        this.onHeartbeat.run();
+        if (this.heartbeats != null) {
+            this.heartbeats.beat();
+        }
     }
 
     public Claim claim() {
