@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+import io.processhub.internal.Hub;
 import io.processhub.internal.Values;
 import org.jspecify.annotations.Nullable;
 

@@ -5,9 +5,9 @@ import java.util.stream.Stream;
 
 import io.processhub.RestartPolicy.Backoff;
 import io.processhub.RestartPolicy.Mode;
-import io.processhub.migration.ColdSwap;
+import io.processhub.internal.core.migration.ColdSwap;
+import io.processhub.internal.core.synchronization.PubSub;
 import io.processhub.synchronization.Gossip;
-import io.processhub.synchronization.PubSub;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Tag;

@@ -10,6 +10,7 @@ import io.processhub.internal.spring.actuate.DashboardLocationLogger;
 import io.processhub.internal.spring.actuate.InvalidJsonExceptionResolver;
 import io.processhub.internal.spring.actuate.MoveJournal;
 import io.processhub.internal.spring.actuate.OperatedHub;
+import io.processhub.internal.spring.actuate.ProcessHubEndpoint;
 import io.processhub.internal.spring.actuate.ProcessHubEndpointProperties;
 import io.processhub.internal.spring.actuate.ReactiveDashboardHeaders;
 import io.processhub.internal.spring.actuate.ServletDashboardHeaders;

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.processhub.internal.member.hub.HubParts;
+import io.processhub.internal.spring.actuate.HubHealthIndicator;
 import io.processhub.internal.spring.actuate.HubHealthProperties;
 import io.processhub.internal.spring.schedule.HubSchedules;
 import io.processhub.internal.support.health.TlsStatus;

@@ -1,6 +1,6 @@
 /**
- * Actuator support: the endpoint with its dashboard, the health indicator and their
- * auto-configuration. See {@code docs/reference/actuator.md}.
+ * Auto-configuration for Actuator: the endpoint with its dashboard, the health indicator
+ * and the meters. See {@code docs/reference/actuator.md}.
  */
 @NullMarked
 package io.processhub.actuate;

@@ -1,7 +1,7 @@
 package io.processhub.autoconfigure;
 
-import io.processhub.Hub;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.Hub;
 import io.processhub.internal.spring.autoconfigure.HubConfiguration;
 import io.processhub.internal.spring.autoconfigure.OnNamedHubsCondition;
 

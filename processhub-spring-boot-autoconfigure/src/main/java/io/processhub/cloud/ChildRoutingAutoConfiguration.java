@@ -1,6 +1,6 @@
 package io.processhub.cloud;
 
-import io.processhub.Hub;
+import io.processhub.internal.Hub;
 import io.processhub.internal.spring.cloud.ChildRoutingConfiguration;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -2,7 +2,7 @@ package io.processhub.cloud;
 
 import java.util.List;
 
-import io.processhub.Hub;
+import io.processhub.internal.Hub;
 import io.processhub.internal.spring.cloud.ChildRoutes;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;

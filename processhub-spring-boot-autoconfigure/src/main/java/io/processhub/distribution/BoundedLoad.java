@@ -12,8 +12,11 @@ import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.internal.Values;
+import io.processhub.internal.core.distribution.Assignment;
 import io.processhub.internal.core.distribution.CachingContext;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import io.processhub.internal.core.distribution.ReplicaNumbers;
+import io.processhub.internal.core.distribution.Rings;
 
 /**
  * {@link DistributionStrategy} that uses consistent hashing with bounded loads. A child

@@ -15,6 +15,7 @@ import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.LoadSampling;
 import io.processhub.Member;
+import io.processhub.internal.core.distribution.Assignment;
 import io.processhub.internal.core.distribution.TextHash;
 
 /**

@@ -8,6 +8,7 @@ import java.util.SequencedSet;
 import io.processhub.Member;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.internal.Values;
+import io.processhub.internal.core.synchronization.PubSub;
 
 /**
  * {@link SynchronizationStrategy} that spreads registry changes by gossip. In each round,

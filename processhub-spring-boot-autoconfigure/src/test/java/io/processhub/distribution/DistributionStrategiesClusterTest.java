@@ -19,12 +19,13 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.RestartPolicy;
 import io.processhub.StartOptions;
 import io.processhub.StartResult;
-import io.processhub.migration.ColdSwap;
+import io.processhub.internal.core.distribution.Guided;
+import io.processhub.internal.core.migration.ColdSwap;
+import io.processhub.internal.core.synchronization.PubSub;
 import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Replication;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
-import io.processhub.synchronization.PubSub;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import io.processhub.ChildSpec;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -13,6 +13,8 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
+import io.processhub.internal.core.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.Guided;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -18,7 +18,7 @@ import io.processhub.MemberId;
 /**
  * A distribution context that assigns each child to the owners that a strategy selects.
  */
-final class StubDistributionContext implements DistributionContext {
+public final class StubDistributionContext implements DistributionContext {
 
     private final int copies;
 
@@ -30,27 +30,27 @@ final class StubDistributionContext implements DistributionContext {
 
     private List<Member> members;
 
-    StubDistributionContext(List<Member> members, int copies) {
+    public StubDistributionContext(List<Member> members, int copies) {
         this.members = members;
         this.copies = copies;
     }
 
-    static List<Member> members(int count) {
+    public static List<Member> members(int count) {
         return IntStream.rangeClosed(1, count).mapToObj((number) -> member(number, 1, Map.of())).toList();
     }
 
-    static Member member(int number, double weight, Map<String, String> labels) {
+    public static Member member(int number, double weight, Map<String, String> labels) {
         String name = "127.0.0.1:" + (5700 + number);
         return new Member(new MemberId(name + "#boot"), "node-" + number, name, weight, labels, Member.Status.UP,
                 Member.Application.UNKNOWN, name);
     }
 
-    static List<ChildSpec> specs(int count) {
+    public static List<ChildSpec> specs(int count) {
         return IntStream.range(0, count).mapToObj((i) -> ChildSpec.of("child-" + i, "worker", null)).toList();
     }
 
     /** Add children and assign them to the owners that the strategy selects. */
-    StubDistributionContext start(DistributionStrategy strategy, Collection<ChildSpec> specs) {
+    public StubDistributionContext start(DistributionStrategy strategy, Collection<ChildSpec> specs) {
         Map<ChildKey, List<Member>> named = strategy.owners(specs, this);
         specs.forEach((spec) -> this.children.put(spec.key(), spec));
         this.owners.putAll(named);
@@ -58,7 +58,7 @@ final class StubDistributionContext implements DistributionContext {
     }
 
     /** Replace the members, reassign all children and return how many moved. */
-    long change(DistributionStrategy strategy, List<Member> now) {
+    public long change(DistributionStrategy strategy, List<Member> now) {
         this.members = now;
         Map<ChildKey, List<Member>> next = strategy.owners(this.children.values(), this);
         long moved = next.entrySet().stream().filter((e) -> !e.getValue().equals(this.owners.get(e.getKey()))).count();
@@ -81,7 +81,7 @@ final class StubDistributionContext implements DistributionContext {
         return shares().getOrDefault(member, 0L);
     }
 
-    Map<ChildKey, List<Member>> owners() {
+    public Map<ChildKey, List<Member>> owners() {
         return Map.copyOf(this.owners);
     }
 

@@ -8,13 +8,13 @@ import io.processhub.PartitionToleranceStrategy;
  * Evaluates the quorum on each side of a partition written as <code>{A,C,E} |
  * {B,D}</code>.
  */
-final class Splits {
+public final class Splits {
 
     private Splits() {
     }
 
     /** Return the sides that have quorum in the same notation, or {@code none}. */
-    static String winners(String picture, PartitionToleranceStrategy strategy) {
+    public static String winners(String picture, PartitionToleranceStrategy strategy) {
         List<String> sides = List.of(picture.split(" \\| "));
         int all = sides.stream().mapToInt(Splits::size).sum();
         List<String> winners = sides.stream().filter((side) -> size(side) >= strategy.quorum(all)).toList();

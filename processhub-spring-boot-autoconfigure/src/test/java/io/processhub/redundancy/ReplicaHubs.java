@@ -17,7 +17,7 @@ import io.processhub.MemberId;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
 import io.processhub.StartResult;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import io.processhub.support.TestHubs;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -2,6 +2,7 @@ package io.processhub.redundancy;
 
 import io.processhub.RedundancyStrategy;
 import io.processhub.Role;
+import io.processhub.internal.core.redundancy.Singularity;
 import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;

@@ -9,7 +9,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;

@@ -7,19 +7,19 @@ import java.util.List;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.RestartPolicy;
-import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.core.coordination.HubCoordinator;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.loop.Effect;
 import io.processhub.internal.core.loop.Outbox;
+import io.processhub.internal.core.migration.ColdSwap;
+import io.processhub.internal.core.redundancy.Singularity;
 import io.processhub.internal.core.registry.RegistryView;
 import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.internal.core.settings.LeaseSettings;
-import io.processhub.migration.ColdSwap;
+import io.processhub.internal.core.synchronization.PubSub;
 import io.processhub.partition.Divergence;
-import io.processhub.redundancy.Singularity;
 import io.processhub.restart.ExitReason;
-import io.processhub.synchronization.PubSub;
 
 /** A simulated member with its coordinator and statistics. */
 final class PlainMember {

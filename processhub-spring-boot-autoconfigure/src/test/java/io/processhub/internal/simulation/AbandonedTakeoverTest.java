@@ -3,8 +3,8 @@ package io.processhub.internal.simulation;
 import java.util.List;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.core.partition.MajorityQuorum;
 import io.processhub.internal.core.protocol.VotingMessage;
-import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -11,8 +11,8 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
-import io.processhub.partition.MajorityQuorum;
-import io.processhub.redundancy.Singularity;
+import io.processhub.internal.core.partition.MajorityQuorum;
+import io.processhub.internal.core.redundancy.Singularity;
 
 /**
  * Simulates a crash loop during a deployment. On a healthy network, five members crash,

@@ -3,8 +3,8 @@ package io.processhub.internal.simulation;
 import java.util.stream.Stream;
 
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.partition.MajorityQuorum;
-import io.processhub.partition.StaticQuorum;
+import io.processhub.internal.core.partition.MajorityQuorum;
+import io.processhub.internal.core.partition.StaticQuorum;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;

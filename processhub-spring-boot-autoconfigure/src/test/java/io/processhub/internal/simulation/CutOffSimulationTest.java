@@ -7,8 +7,8 @@ import java.util.Random;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.core.partition.MajorityQuorum;
 import io.processhub.internal.core.quorum.LoneVoterArbiter;
-import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

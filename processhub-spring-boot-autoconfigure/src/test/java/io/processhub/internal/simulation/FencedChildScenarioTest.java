@@ -3,7 +3,7 @@ package io.processhub.internal.simulation;
 import io.processhub.ChildKey;
 import io.processhub.Claim;
 import io.processhub.internal.core.loop.CoordinatorInput;
-import io.processhub.partition.MajorityQuorum;
+import io.processhub.internal.core.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

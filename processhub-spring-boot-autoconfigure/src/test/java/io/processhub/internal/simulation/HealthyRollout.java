@@ -7,10 +7,10 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.core.migration.HotSwap;
 import io.processhub.internal.core.quorum.LoneVoterArbiter;
 import io.processhub.internal.simulation.SimUpstream.Behavior;
 import io.processhub.internal.simulation.SimUpstream.Refusal;
-import io.processhub.migration.HotSwap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

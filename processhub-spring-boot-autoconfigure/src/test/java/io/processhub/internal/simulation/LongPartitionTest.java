@@ -4,7 +4,7 @@ import java.util.List;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.partition.MajorityQuorum;
+import io.processhub.internal.core.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
-import io.processhub.partition.MajorityQuorum;
+import io.processhub.internal.core.partition.MajorityQuorum;
 
 /**
  * Measures whether a long-running member accumulates memory or work. In a cluster of

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import io.processhub.SynchronizationStrategy;
+import io.processhub.internal.core.synchronization.PubSub;
 import io.processhub.support.LongRun;
 import io.processhub.support.Seeds;
 import io.processhub.synchronization.Gossip;
-import io.processhub.synchronization.PubSub;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -129,7 +129,7 @@ final class MutantLoader extends TransformingClassLoader {
     }
 
     private void fight(String life, long seed) throws ReflectiveOperationException {
-        Object tolerance = loadClass(PROJECT_PACKAGE + "partition.MajorityQuorum")
+        Object tolerance = loadClass(PROJECT_PACKAGE + "internal.core.partition.MajorityQuorum")
             .getConstructor(int.class, boolean.class)
             .newInstance(1, true);
         method(Chaos.class, life, long.class, loadClass(PROJECT_PACKAGE + "PartitionToleranceStrategy")).invoke(null,

@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildRecord;
 import io.processhub.RestartPolicy;
+import io.processhub.internal.core.migration.ColdSwap;
+import io.processhub.internal.core.migration.HotSwap;
 import io.processhub.internal.core.quorum.LoneVoterArbiter;
 import io.processhub.internal.simulation.SimUpstream.Behavior;
-import io.processhub.migration.ColdSwap;
-import io.processhub.migration.HotSwap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.partition.DynamicQuorum;
-import io.processhub.partition.MajorityQuorum;
-import io.processhub.partition.StaticQuorum;
+import io.processhub.internal.core.partition.DynamicQuorum;
+import io.processhub.internal.core.partition.MajorityQuorum;
+import io.processhub.internal.core.partition.StaticQuorum;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

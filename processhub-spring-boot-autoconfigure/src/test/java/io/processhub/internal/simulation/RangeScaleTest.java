@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
+import io.processhub.internal.core.partition.StaticQuorum;
 import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.hazelcast.wire.Wire;
-import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

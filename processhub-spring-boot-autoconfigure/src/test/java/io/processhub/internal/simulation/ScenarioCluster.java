@@ -14,10 +14,10 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.MigrationStrategy;
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
+import io.processhub.internal.core.migration.ColdSwap;
 import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.core.settings.LeaseSettings;
-import io.processhub.migration.ColdSwap;
 
 /**
  * A fixture for scripted scenarios: three connected voters on a network whose only faults

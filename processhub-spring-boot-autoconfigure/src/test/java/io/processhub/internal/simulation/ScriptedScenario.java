@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.core.partition.DynamicQuorum;
+import io.processhub.internal.core.partition.MajorityQuorum;
+import io.processhub.internal.core.partition.StaticQuorum;
 import io.processhub.internal.core.quorum.LoneVoterArbiter;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.Divergence;
-import io.processhub.partition.DynamicQuorum;
-import io.processhub.partition.MajorityQuorum;
-import io.processhub.partition.StaticQuorum;
 
 /**
  * Scripted fault scenarios that start with three members. In each one, a specific

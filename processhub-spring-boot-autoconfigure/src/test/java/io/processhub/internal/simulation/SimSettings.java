@@ -14,16 +14,16 @@ import io.processhub.RedundancyStrategy;
 import io.processhub.RestartPolicy;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.distribution.BoundedLoad;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
+import io.processhub.internal.core.migration.ColdSwap;
 import io.processhub.internal.core.placement.OwnerStrategies;
+import io.processhub.internal.core.redundancy.Singularity;
 import io.processhub.internal.core.restart.HeartbeatTimer;
 import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.internal.core.settings.LeaseSettings;
 import io.processhub.internal.core.settings.RecoverySettings;
 import io.processhub.internal.core.settings.SharedSettings;
-import io.processhub.migration.ColdSwap;
-import io.processhub.redundancy.Singularity;
-import io.processhub.synchronization.PubSub;
+import io.processhub.internal.core.synchronization.PubSub;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.processhub.internal.simulation;
 
+import io.processhub.internal.core.partition.MajorityQuorum;
 import io.processhub.partition.Divergence;
-import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -5,10 +5,10 @@ import java.util.function.DoubleConsumer;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.core.partition.StaticQuorum;
+import io.processhub.internal.core.synchronization.PubSub;
 import io.processhub.partition.Divergence;
-import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
-import io.processhub.synchronization.PubSub;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

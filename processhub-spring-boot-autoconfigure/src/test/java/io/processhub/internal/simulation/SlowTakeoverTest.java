@@ -5,8 +5,8 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.core.partition.MajorityQuorum;
 import io.processhub.partition.Divergence;
-import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,7 @@
-/** What the built-in distribution strategies know in addition to the public API. */
+/**
+ * The default and the guided distribution strategy, and the hash rings and assignments
+ * that the built-in strategies share.
+ */
 @NullMarked
 package io.processhub.internal.core.distribution;
 

@@ -1,8 +1,7 @@
 /**
- * The migration strategies and the queue of moves.
- * {@link io.processhub.migration.ColdSwap} stops a child and then creates it on its new
- * owner, whereas {@link io.processhub.migration.HotSwap} creates it there first.
- * {@code coordination.Migration} consults the strategy and executes the moves.
+ * The migration strategies and the queue of moves. {@link ColdSwap} stops a child and
+ * then creates it on its new owner, whereas {@link HotSwap} creates it there first.
+ * {@code move.Migration} consults the strategy and executes the moves.
  * <p>
  * Each member decides how many of its own children move at a time. Three limits apply:
  * <ol>

@@ -13,7 +13,7 @@ import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
 import io.processhub.Json;
 import io.processhub.Member;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import io.processhub.internal.core.distribution.ReplicaNumbers;
 import io.processhub.internal.core.key.ChildTraits;
 import io.processhub.internal.core.key.EntityRanges;

@@ -7,9 +7,9 @@ import java.util.TreeMap;
 
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
-import io.processhub.Hub;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.internal.Hub;
 
 /** Selects the member that polls a source, among the members that have the source. */
 record PollerElection(Hub hub, ConfiguredMembers configured) {

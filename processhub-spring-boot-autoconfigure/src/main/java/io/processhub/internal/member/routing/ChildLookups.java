@@ -8,10 +8,10 @@ import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.Hub;
 import io.processhub.MemberId;
 import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
+import io.processhub.internal.Hub;
 import io.processhub.internal.core.key.EntityKeys;
 import io.processhub.internal.member.context.MemberContext;
 import io.processhub.internal.member.view.HubView;

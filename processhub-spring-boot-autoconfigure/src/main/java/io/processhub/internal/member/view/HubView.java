@@ -6,8 +6,8 @@ import java.util.Set;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.Ownership;
 import io.processhub.Quorum;
+import io.processhub.internal.Ownership;
 import io.processhub.internal.core.coordination.QuorumRestrictions;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.registry.RegistryView;

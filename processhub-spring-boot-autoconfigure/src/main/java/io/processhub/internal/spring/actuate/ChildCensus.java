@@ -13,10 +13,10 @@ import java.util.TreeSet;
 
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
-import io.processhub.Hub;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.internal.Hub;
 import io.processhub.internal.core.restart.FailingReplicas;
 import io.processhub.internal.member.request.StatusOverlayRegistry;
 import org.jspecify.annotations.Nullable;

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 import io.processhub.Claim;
-import io.processhub.Hub;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Quorum;
+import io.processhub.internal.Hub;
 import io.processhub.internal.core.status.BlockedCode;
 import io.processhub.internal.member.request.StatusOverlayRegistry;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.processhub.internal.spring.actuate;
 import java.time.Instant;
 import java.util.Map;
 
-import io.processhub.Hub;
+import io.processhub.internal.Hub;
 import io.processhub.internal.support.health.TlsStatus;
 import io.processhub.internal.support.time.Time;
 

@@ -1,7 +1,6 @@
 /**
  * Implementation of the Actuator endpoint, health details and info contribution. The
- * entry points are {@link io.processhub.actuate.ProcessHubEndpoint} and
- * {@link io.processhub.actuate.HubHealthIndicator}.
+ * entry points are {@link ProcessHubEndpoint} and {@link HubHealthIndicator}.
  * <p>
  * Design decisions:
  * <ul>

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Set;
 
 import io.processhub.HookRegistry;
-import io.processhub.Hub;
 import io.processhub.HubCallOperations;
 import io.processhub.HubChildOperations;
 import io.processhub.HubClusterOperations;
 import io.processhub.ProcessHubOperations;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.Hub;
 import io.processhub.internal.spring.autoconfigure.properties.HubNames;
 import org.jspecify.annotations.Nullable;
 

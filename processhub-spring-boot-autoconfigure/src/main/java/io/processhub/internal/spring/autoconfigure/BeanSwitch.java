@@ -2,7 +2,7 @@ package io.processhub.internal.spring.autoconfigure;
 
 import java.util.function.Predicate;
 
-import io.processhub.actuate.ProcessHubEndpoint;
+import io.processhub.internal.spring.actuate.ProcessHubEndpoint;
 import io.processhub.internal.spring.autoconfigure.properties.HubNames;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
+import io.processhub.internal.core.partition.DynamicQuorum;
 import io.processhub.internal.core.quorum.LoneVoterArbiter;
 import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.internal.support.startup.HubStartException;
 import io.processhub.partition.DatabaseArbiter;
-import io.processhub.partition.DynamicQuorum;
 
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;

@@ -8,8 +8,8 @@ import java.util.Optional;
 
 import io.processhub.ChildKey;
 import io.processhub.Claim;
-import io.processhub.Hub;
 import io.processhub.Member;
+import io.processhub.internal.Hub;
 import io.processhub.internal.member.hub.LocalHub;
 
 import org.springframework.cloud.client.ServiceInstance;

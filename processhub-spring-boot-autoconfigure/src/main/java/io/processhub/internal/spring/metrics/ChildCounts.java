@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Set;
 
 import io.processhub.Claim;
-import io.processhub.Hub;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.internal.Hub;
 import io.processhub.internal.core.restart.FailingReplicas;
 import io.processhub.internal.member.request.StatusOverlayRegistry;
 import io.processhub.internal.support.time.Time;

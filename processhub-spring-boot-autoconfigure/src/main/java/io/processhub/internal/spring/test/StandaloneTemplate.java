@@ -8,8 +8,8 @@ import java.util.function.Function;
 
 import io.processhub.CallOptions;
 import io.processhub.ChildKey;
-import io.processhub.Hub;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.Hub;
 import io.processhub.internal.core.key.EntityKeys;
 import io.processhub.internal.support.json.ValueJson;
 import org.jspecify.annotations.Nullable;

@@ -23,22 +23,22 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.RedundancyStrategy;
 import io.processhub.RestartPolicy;
 import io.processhub.Role;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.loop.Effect;
 import io.processhub.internal.core.loop.Outbox;
+import io.processhub.internal.core.migration.ColdSwap;
 import io.processhub.internal.core.protocol.MemberProfile;
 import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.core.protocol.RegistryCommand;
+import io.processhub.internal.core.redundancy.Singularity;
 import io.processhub.internal.core.registry.RegistryView;
 import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.internal.core.settings.LeaseSettings;
 import io.processhub.internal.core.status.StallStep;
-import io.processhub.migration.ColdSwap;
+import io.processhub.internal.core.synchronization.PubSub;
 import io.processhub.partition.Divergence;
-import io.processhub.redundancy.Singularity;
 import io.processhub.restart.ExitReason;
-import io.processhub.synchronization.PubSub;
 
 /**
  * A test harness for the coordinator of member a. It passes inputs to the coordinator,

@@ -7,9 +7,9 @@ import io.processhub.ChildError;
 import io.processhub.ChildSpec;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.loop.Effect;
+import io.processhub.internal.core.partition.MajorityQuorum;
 import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.core.protocol.VotingMessage;
-import io.processhub.partition.MajorityQuorum;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -6,18 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.processhub.RestartPolicy;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.loop.Effect;
 import io.processhub.internal.core.loop.Outbox;
+import io.processhub.internal.core.migration.ColdSwap;
+import io.processhub.internal.core.partition.MajorityQuorum;
 import io.processhub.internal.core.protocol.VotingMessage;
+import io.processhub.internal.core.redundancy.Singularity;
 import io.processhub.internal.core.registry.RegistryView;
 import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.internal.core.settings.LeaseSettings;
-import io.processhub.migration.ColdSwap;
-import io.processhub.partition.MajorityQuorum;
-import io.processhub.redundancy.Singularity;
-import io.processhub.synchronization.PubSub;
+import io.processhub.internal.core.synchronization.PubSub;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -5,11 +5,11 @@ import java.util.List;
 
 import io.processhub.Member;
 import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.migration.ColdSwap;
 import io.processhub.internal.core.protocol.MemberProfile;
 import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.core.registry.RegistryView;
 import io.processhub.internal.core.settings.HubSettings;
-import io.processhub.migration.ColdSwap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

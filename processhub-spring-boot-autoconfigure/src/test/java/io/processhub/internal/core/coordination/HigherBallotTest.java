@@ -8,10 +8,10 @@ import java.util.Map;
 import io.processhub.MemberId;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.loop.Effect;
+import io.processhub.internal.core.partition.MajorityQuorum;
 import io.processhub.internal.core.protocol.Term;
 import io.processhub.internal.core.protocol.VoterSet;
 import io.processhub.internal.core.protocol.VotingMessage;
-import io.processhub.partition.MajorityQuorum;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.loop.Effect;
 import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.core.settings.HubSettings;
-import io.processhub.synchronization.PubSub;
+import io.processhub.internal.core.synchronization.PubSub;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

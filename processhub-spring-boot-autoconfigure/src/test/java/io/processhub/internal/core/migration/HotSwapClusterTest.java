@@ -10,9 +10,8 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.HubNotRunningException;
-import io.processhub.migration.HotSwap;
-import io.processhub.partition.MajorityQuorum;
-import io.processhub.redundancy.Singularity;
+import io.processhub.internal.core.partition.MajorityQuorum;
+import io.processhub.internal.core.redundancy.Singularity;
 import io.processhub.support.LongRun;
 import io.processhub.support.Pulse;
 import io.processhub.support.SequenceChecker;

@@ -3,8 +3,6 @@ package io.processhub.internal.core.migration;
 import java.time.Duration;
 
 import io.processhub.MigrationStrategy;
-import io.processhub.migration.ColdSwap;
-import io.processhub.migration.HotSwap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

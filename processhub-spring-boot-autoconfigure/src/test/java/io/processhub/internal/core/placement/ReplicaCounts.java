@@ -1,7 +1,7 @@
 package io.processhub.internal.core.placement;
 
 import io.processhub.DistributionStrategy;
-import io.processhub.redundancy.Singularity;
+import io.processhub.internal.core.redundancy.Singularity;
 
 /** Gives the tests of strategies access to {@link ReplicaCountDistribution}. */
 public final class ReplicaCounts {

@@ -11,9 +11,9 @@ import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.distribution.BoundedLoad;
-import io.processhub.distribution.ConsistentHashing;
-import io.processhub.distribution.Guided;
 import io.processhub.distribution.LoadBalancer;
+import io.processhub.internal.core.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.Guided;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import io.processhub.ChildKey;
 import io.processhub.Claim;
 import io.processhub.NoQuorumException;
-import io.processhub.partition.StaticQuorum;
+import io.processhub.internal.core.partition.StaticQuorum;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestChildTypes;

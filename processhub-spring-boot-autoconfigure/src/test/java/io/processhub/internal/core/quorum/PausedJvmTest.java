@@ -7,8 +7,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 import io.processhub.ProcessHubTemplate;
-import io.processhub.partition.MajorityQuorum;
-import io.processhub.redundancy.Singularity;
+import io.processhub.internal.core.partition.MajorityQuorum;
+import io.processhub.internal.core.redundancy.Singularity;
 import io.processhub.support.ChaosHubs;
 import io.processhub.support.ClientWorkload;
 import io.processhub.support.FixedPlacement;

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildSpec;
-import io.processhub.partition.MajorityQuorum;
-import io.processhub.redundancy.Singularity;
+import io.processhub.internal.core.partition.MajorityQuorum;
+import io.processhub.internal.core.redundancy.Singularity;
 import io.processhub.support.ChaosHubs;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;

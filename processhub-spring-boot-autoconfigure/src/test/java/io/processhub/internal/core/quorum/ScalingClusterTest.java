@@ -4,9 +4,9 @@ import java.time.Duration;
 
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
-import io.processhub.partition.DynamicQuorum;
-import io.processhub.partition.MajorityQuorum;
-import io.processhub.partition.StaticQuorum;
+import io.processhub.internal.core.partition.DynamicQuorum;
+import io.processhub.internal.core.partition.MajorityQuorum;
+import io.processhub.internal.core.partition.StaticQuorum;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestChildTypes;

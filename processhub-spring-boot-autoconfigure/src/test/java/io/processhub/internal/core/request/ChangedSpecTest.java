@@ -12,8 +12,8 @@ import io.processhub.UpdateResult;
 import io.processhub.internal.core.coordination.CoordinatorHarness;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.loop.Effect;
+import io.processhub.internal.core.migration.HotSwap;
 import io.processhub.internal.core.protocol.RegistryCommand;
-import io.processhub.migration.HotSwap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import java.util.Map;
 
 import io.processhub.ChildSpec;
 import io.processhub.Member;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import io.processhub.internal.core.key.EntityRanges;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.loop.Effect;
@@ -15,7 +15,7 @@ import io.processhub.internal.core.membership.MembershipView;
 import io.processhub.internal.core.placement.OwnerStrategies;
 import io.processhub.internal.core.protocol.MemberProfile;
 import io.processhub.internal.core.protocol.MovePause;
-import io.processhub.redundancy.Singularity;
+import io.processhub.internal.core.redundancy.Singularity;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

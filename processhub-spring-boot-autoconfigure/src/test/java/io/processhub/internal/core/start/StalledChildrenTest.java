@@ -11,10 +11,10 @@ import io.processhub.internal.core.coordination.CoordinatorHarness;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.loop.Effect;
 import io.processhub.internal.core.membership.LocalMember;
+import io.processhub.internal.core.partition.MajorityQuorum;
 import io.processhub.internal.core.protocol.Term;
 import io.processhub.internal.core.protocol.VotingMessage;
 import io.processhub.internal.core.status.StallStep;
-import io.processhub.partition.MajorityQuorum;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -18,7 +18,7 @@ import io.processhub.PlainApplication;
 import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.actuate.HubHealthAutoConfiguration;
-import io.processhub.actuate.HubHealthIndicator;
+import io.processhub.internal.spring.actuate.HubHealthIndicator;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.BeforeEach;

@@ -17,7 +17,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.RestartPolicy;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;

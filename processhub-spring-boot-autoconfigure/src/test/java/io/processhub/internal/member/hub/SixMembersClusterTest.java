@@ -16,7 +16,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.SynchronizationStrategy;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;

@@ -20,7 +20,6 @@ import io.processhub.Concurrent;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.actuate.HubHealthIndicator;
 import io.processhub.internal.core.status.BlockedCode;
 import io.processhub.internal.member.hub.HubParts;
 import io.processhub.internal.member.hub.LocalHub;

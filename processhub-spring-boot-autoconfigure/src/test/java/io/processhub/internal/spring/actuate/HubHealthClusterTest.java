@@ -4,11 +4,10 @@ import java.util.List;
 import java.util.Objects;
 
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.Hub;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.actuate.HubHealthAutoConfiguration;
-import io.processhub.actuate.HubHealthIndicator;
+import io.processhub.internal.Hub;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;

@@ -12,7 +12,6 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.actuate.HubHealthIndicator;
 import io.processhub.internal.member.hub.LocalHub;
 import io.processhub.internal.spring.metrics.HubMeters;
 import io.processhub.support.TestApplications;

@@ -2,9 +2,9 @@ package io.processhub.internal.spring.autoconfigure;
 
 import java.time.Duration;
 
+import io.processhub.internal.core.partition.MajorityQuorum;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.partition.Divergence;
-import io.processhub.partition.MajorityQuorum;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

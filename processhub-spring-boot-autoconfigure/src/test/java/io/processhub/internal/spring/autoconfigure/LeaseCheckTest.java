@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.core.partition.DynamicQuorum;
+import io.processhub.internal.core.partition.StaticQuorum;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.internal.support.startup.HubStartException;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.Divergence;
-import io.processhub.partition.DynamicQuorum;
-import io.processhub.partition.StaticQuorum;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -15,7 +15,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.Role;
 import io.processhub.Scope;
 import io.processhub.distribution.BoundedLoad;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;

@@ -4,13 +4,13 @@ import java.time.Duration;
 
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RestartPolicy;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
+import io.processhub.internal.core.migration.ColdSwap;
+import io.processhub.internal.core.redundancy.Singularity;
 import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.internal.core.settings.LeaseSettings;
+import io.processhub.internal.core.synchronization.PubSub;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
-import io.processhub.migration.ColdSwap;
-import io.processhub.redundancy.Singularity;
-import io.processhub.synchronization.PubSub;
 
 /** Creates hub settings for tests that do not start a hub. */
 final class TestSettings {

@@ -22,7 +22,7 @@ import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
 import io.processhub.StateSerializer;
-import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.ConsistentHashing;
 import io.processhub.internal.support.json.JsonStateSerializer;
 import io.processhub.internal.support.json.ValueJson;
 import io.processhub.support.TestJvm;

@@ -3,7 +3,7 @@ package io.processhub.internal.spring.cloud;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-import io.processhub.Hub;
+import io.processhub.internal.Hub;
 import io.processhub.internal.cluster.discovery.HostAddress;
 import io.processhub.internal.cluster.discovery.MemberDirectory;
 import org.junit.jupiter.api.Tag;

@@ -7,9 +7,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.processhub.Hub;
 import io.processhub.HubScheduled;
 import io.processhub.ScheduledRun;
+import io.processhub.internal.Hub;
 import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
 import org.junit.jupiter.api.Tag;

@@ -6,9 +6,9 @@ import java.util.List;
 import io.processhub.DistributionStrategy;
 import io.processhub.LoadSampling;
 import io.processhub.distribution.BoundedLoad;
-import io.processhub.distribution.ConsistentHashing;
-import io.processhub.distribution.Guided;
 import io.processhub.distribution.LoadBalancer;
+import io.processhub.internal.core.distribution.ConsistentHashing;
+import io.processhub.internal.core.distribution.Guided;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.MigrationStrategy;
+import io.processhub.internal.core.migration.ColdSwap;
+import io.processhub.internal.core.migration.HotSwap;
 import io.processhub.internal.storage.state.HandoverSettings;
-import io.processhub.migration.ColdSwap;
-import io.processhub.migration.HotSwap;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;

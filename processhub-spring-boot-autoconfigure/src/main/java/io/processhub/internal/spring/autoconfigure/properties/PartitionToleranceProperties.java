@@ -5,12 +5,12 @@ import java.util.Collections;
 import java.util.List;
 
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.core.partition.DynamicQuorum;
+import io.processhub.internal.core.partition.MajorityQuorum;
+import io.processhub.internal.core.partition.StaticQuorum;
 import io.processhub.internal.core.quorum.LoneVoterArbiter;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.Divergence;
-import io.processhub.partition.DynamicQuorum;
-import io.processhub.partition.MajorityQuorum;
-import io.processhub.partition.StaticQuorum;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;

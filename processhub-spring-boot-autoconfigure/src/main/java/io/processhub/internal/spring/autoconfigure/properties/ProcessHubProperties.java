@@ -13,6 +13,7 @@ import io.processhub.RestartPolicy;
 import io.processhub.StateSerializer;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.internal.core.settings.LeaseSettings;
+import io.processhub.internal.core.synchronization.PubSub;
 import io.processhub.internal.execution.monitor.ExecutionSettings;
 import io.processhub.internal.execution.type.SpringChildTypes;
 import io.processhub.internal.storage.state.EntitySettings;
@@ -22,7 +23,6 @@ import io.processhub.internal.storage.state.StateSettings;
 import io.processhub.internal.storage.store.HubStores;
 import io.processhub.internal.support.json.DiscardedFields;
 import io.processhub.synchronization.Gossip;
-import io.processhub.synchronization.PubSub;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

@@ -3,8 +3,8 @@ package io.processhub.internal.spring.autoconfigure.properties;
 import java.util.List;
 
 import io.processhub.RedundancyStrategy;
+import io.processhub.internal.core.redundancy.Singularity;
 import io.processhub.redundancy.Replication;
-import io.processhub.redundancy.Singularity;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;

@@ -9,8 +9,8 @@ import java.util.Objects;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.internal.Values;
+import io.processhub.internal.core.partition.DynamicQuorum;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
-import io.processhub.partition.DynamicQuorum;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,4 +1,4 @@
-package io.processhub.distribution;
+package io.processhub.internal.core.distribution;
 
 import java.util.Comparator;
 import java.util.HashMap;

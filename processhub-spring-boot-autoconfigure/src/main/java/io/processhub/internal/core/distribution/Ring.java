@@ -1,4 +1,4 @@
-package io.processhub.distribution;
+package io.processhub.internal.core.distribution;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +15,6 @@ import java.util.stream.LongStream;
 import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.internal.core.distribution.TextHash;
 
 /**
  * An immutable consistent hash ring. A member's points are derived from its

@@ -1,4 +1,4 @@
-package io.processhub;
+package io.processhub.internal;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -7,7 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-import io.processhub.internal.Succession;
+import io.processhub.Change;
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.DistributionStrategy;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.Plan;
+import io.processhub.RedundancyStrategy;
 
 /**
  * Computes the owners of children from the strategies of a hub, without changing

@@ -1,4 +1,4 @@
-package io.processhub.distribution;
+package io.processhub.internal.core.distribution;
 
 import java.util.List;
 import java.util.Map;
@@ -6,6 +6,7 @@ import java.util.Map;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
+import io.processhub.distribution.StubDistributionContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package io.processhub.partition;
+package io.processhub.internal.core.partition;
 
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.internal.Values;

@@ -1,34 +1,10 @@
-package io.processhub.actuate;
+package io.processhub.internal.spring.actuate;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 import io.processhub.MessageSelector;
-import io.processhub.internal.spring.actuate.AuditTrail;
-import io.processhub.internal.spring.actuate.BusiestChildren;
-import io.processhub.internal.spring.actuate.ChildDetails;
-import io.processhub.internal.spring.actuate.ChildPage;
-import io.processhub.internal.spring.actuate.Dashboard;
-import io.processhub.internal.spring.actuate.EndedChild;
-import io.processhub.internal.spring.actuate.EndpointResponses;
-import io.processhub.internal.spring.actuate.EntityActions;
-import io.processhub.internal.spring.actuate.EntityView;
-import io.processhub.internal.spring.actuate.HubActions;
-import io.processhub.internal.spring.actuate.HubOverview;
-import io.processhub.internal.spring.actuate.HubSummary;
-import io.processhub.internal.spring.actuate.MessageOperations;
-import io.processhub.internal.spring.actuate.MessagePauseOperations;
-import io.processhub.internal.spring.actuate.MoveJournal;
-import io.processhub.internal.spring.actuate.MovePage;
-import io.processhub.internal.spring.actuate.OperatedHub;
-import io.processhub.internal.spring.actuate.PlanPage;
-import io.processhub.internal.spring.actuate.ProcessHubEndpointProperties;
-import io.processhub.internal.spring.actuate.ProgressView;
-import io.processhub.internal.spring.actuate.Query;
-import io.processhub.internal.spring.actuate.RejectedRequestException;
-import io.processhub.internal.spring.actuate.SanitizedValues;
-import io.processhub.internal.spring.actuate.StateView;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.Access;
@@ -83,7 +59,7 @@ public final class ProcessHubEndpoint {
 
     private final Dashboard dashboard;
 
-    ProcessHubEndpoint(List<OperatedHub> hubs, ProcessHubEndpointProperties properties,
+    public ProcessHubEndpoint(List<OperatedHub> hubs, ProcessHubEndpointProperties properties,
             List<SanitizingFunction> sanitizing, AuditTrail audit, MoveJournal moves, Dashboard dashboard) {
         this.hubs = List.copyOf(hubs);
         this.properties = properties;

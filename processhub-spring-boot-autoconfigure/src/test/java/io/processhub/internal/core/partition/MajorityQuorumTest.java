@@ -1,5 +1,6 @@
-package io.processhub.partition;
+package io.processhub.internal.core.partition;
 
+import io.processhub.partition.Splits;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,4 +1,4 @@
-package io.processhub.distribution;
+package io.processhub.internal.core.distribution;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +17,6 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.internal.core.distribution.TextHash;
 
 /**
  * Assigns children to members with spare capacity, in three steps:
@@ -35,7 +34,7 @@ import io.processhub.internal.core.distribution.TextHash;
  * An assignment serves several decisions. Meanwhile, it places new and changed children
  * without moving any others.
  */
-final class Assignment {
+public final class Assignment {
 
     private static final Comparator<Child> BY_RANK = Comparator.comparingLong(Child::rank)
         .thenComparing((child) -> child.spec().key());
@@ -52,7 +51,7 @@ final class Assignment {
     private final Map<ChildKey, Child> children = new HashMap<>();
 
     /** Assign all children. */
-    Assignment(Rings.RingLookup rings, List<Member> members, double epsilon, Collection<ChildSpec> all,
+    public Assignment(Rings.RingLookup rings, List<Member> members, double epsilon, Collection<ChildSpec> all,
             ToIntFunction<ChildSpec> copies, Holdings holdings) {
         this.rings = rings;
         this.members = members.size();
@@ -63,7 +62,7 @@ final class Assignment {
 
     /** Looks up the members that a child is currently on. */
     @FunctionalInterface
-    interface Holdings {
+    public interface Holdings {
 
         /** Return the members that have claimed the child and still accept children. */
         List<Member> of(ChildKey key);
@@ -115,7 +114,7 @@ final class Assignment {
      * Return the owners of some children. One that another member's assignment has moved
      * stays there, because it would otherwise move back and forth.
      */
-    Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, ToIntFunction<ChildSpec> copies,
+    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, ToIntFunction<ChildSpec> copies,
             Holdings holdings) {
         Map<ChildKey, Child> changed = new HashMap<>();
         for (ChildSpec spec : specs) {

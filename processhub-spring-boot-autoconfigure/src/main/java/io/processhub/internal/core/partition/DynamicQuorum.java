@@ -1,4 +1,4 @@
-package io.processhub.partition;
+package io.processhub.internal.core.partition;
 
 import java.time.Duration;
 import java.util.Optional;

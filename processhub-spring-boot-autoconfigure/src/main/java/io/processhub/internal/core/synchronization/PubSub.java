@@ -1,4 +1,4 @@
-package io.processhub.synchronization;
+package io.processhub.internal.core.synchronization;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.processhub.actuate;
+package io.processhub.internal.spring.actuate;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,16 +9,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
-import io.processhub.Hub;
 import io.processhub.Member;
 import io.processhub.Quorum;
+import io.processhub.internal.Hub;
 import io.processhub.internal.core.status.BlockedCode;
 import io.processhub.internal.core.status.ProbationStatus;
 import io.processhub.internal.member.health.Vitals;
 import io.processhub.internal.member.hub.LocalHub;
-import io.processhub.internal.spring.actuate.MessageBacklog;
-import io.processhub.internal.spring.actuate.TlsHealth;
-import io.processhub.internal.spring.actuate.UnhealthyChildren;
 import io.processhub.internal.support.health.TlsStatus;
 import io.processhub.internal.support.logging.FailureText;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +79,7 @@ public final class HubHealthIndicator implements HealthIndicator {
      * @param tls the state of TLS between members, or {@code null} if it is unknown
      * @param showsErrors whether to show the messages of the application's exceptions
      */
-    HubHealthIndicator(LocalHub hub, Lifecycle lifecycle, Supplier<Map<ChildKey, String>> computing,
+    public HubHealthIndicator(LocalHub hub, Lifecycle lifecycle, Supplier<Map<ChildKey, String>> computing,
             Supplier<Map<String, Object>> moreDetails, double failingShare, @Nullable TlsStatus tls,
             boolean showsErrors) {
 
@@ -202,7 +199,7 @@ public final class HubHealthIndicator implements HealthIndicator {
     }
 
     /** Make the member prove itself, because its readiness depends on this indicator. */
-    void requireProof() {
+    public void requireProof() {
         if (this.failingShare > 0) {
             this.needsProof = true;
             this.hub.requireProof();

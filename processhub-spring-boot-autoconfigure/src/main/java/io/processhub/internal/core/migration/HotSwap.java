@@ -1,10 +1,9 @@
-package io.processhub.migration;
+package io.processhub.internal.core.migration;
 
 import java.time.Duration;
 
 import io.processhub.MigrationStrategy;
 import io.processhub.internal.Values;
-import io.processhub.internal.core.migration.MoveBatches;
 
 /**
  * {@link MigrationStrategy} in which the new owner creates the child's bean before the

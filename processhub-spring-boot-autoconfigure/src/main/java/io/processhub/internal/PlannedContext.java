@@ -1,9 +1,16 @@
-package io.processhub;
+package io.processhub.internal;
 
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.DistributionContext;
+import io.processhub.Member;
+import io.processhub.MemberId;
 
 /**
  * A {@link DistributionContext} that combines the current children with a hypothetical

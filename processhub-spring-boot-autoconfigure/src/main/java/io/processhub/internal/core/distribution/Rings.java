@@ -1,4 +1,4 @@
-package io.processhub.distribution;
+package io.processhub.internal.core.distribution;
 
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +16,7 @@ import io.processhub.internal.Values;
  * Several hubs may use a strategy concurrently, so the cache is replaced as a whole and
  * each lookup works on its own copy.
  */
-final class Rings {
+public final class Rings {
 
     /** The default number of ring points for a member of weight 1. */
     static final int DEFAULT_VIRTUAL_NODES = 256;
@@ -25,7 +25,7 @@ final class Rings {
 
     private volatile CachedRings cache = new CachedRings(List.of(), Map.of());
 
-    Rings(int virtualNodes) {
+    public Rings(int virtualNodes) {
         Values.check(virtualNodes >= 1 && virtualNodes <= 10_000, "virtual-nodes", virtualNodes, "1 to 10,000");
         this.virtualNodes = virtualNodes;
     }
@@ -34,7 +34,7 @@ final class Rings {
     }
 
     /** Return the rings of the given members, for use in a single lookup. */
-    RingLookup of(List<Member> members) {
+    public RingLookup of(List<Member> members) {
         CachedRings last = this.cache;
         return members.equals(last.members()) ? new RingLookup(last.members(), last.rings())
                 : new RingLookup(List.copyOf(members), Map.of());

@@ -1,4 +1,4 @@
-package io.processhub.redundancy;
+package io.processhub.internal.core.redundancy;
 
 import io.processhub.RedundancyStrategy;
 import io.processhub.Role;

@@ -1,4 +1,4 @@
-package io.processhub.distribution;
+package io.processhub.internal.core.distribution;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +14,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.distribution.StubDistributionContext;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.processhub;
+package io.processhub.internal;
 
 import java.time.Duration;
 import java.util.List;
@@ -7,12 +7,32 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
+import io.processhub.CallOptions;
+import io.processhub.ChildEnding;
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
+import io.processhub.ChildProgress;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.ErasureResult;
+import io.processhub.ErasureSelector;
+import io.processhub.HubMessage;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.MessagePause;
+import io.processhub.MessageSelector;
+import io.processhub.Quorum;
+import io.processhub.StartOptions;
+import io.processhub.StartResult;
+import io.processhub.StateWatch;
+import io.processhub.StopResult;
+import io.processhub.StoredEntities;
+import io.processhub.UpdateResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The low-level interface to which a {@link ProcessHubTemplate} delegates. Applications
- * should use the template. {@link ProcessHubOperations} describes the guarantees and
- * exceptions of each operation.
+ * The interface to which a {@code ProcessHubTemplate} delegates.
+ * {@code ProcessHubOperations} describes the guarantees and exceptions of each operation.
  */
 public interface Hub {
 
@@ -116,7 +136,7 @@ public interface Hub {
     void refresh();
 
     /**
-     * Poll all child sources, as {@link ProcessHubOperations#refreshAsync()} describes.
+     * Poll all child sources, as {@code ProcessHubOperations.refreshAsync()} describes.
      * @return a future that completes when the results have been applied
      */
     CompletableFuture<Void> refreshAsync();
@@ -212,7 +232,7 @@ public interface Hub {
     interface Calls {
 
         /**
-         * Send a message to a child that implements {@link MessageReceiver}.
+         * Send a message to a child that implements {@code MessageReceiver}.
          * @param <R> the reply type
          * @param key the child ID
          * @param message the message
@@ -225,7 +245,7 @@ public interface Hub {
 
         /**
          * Send a message to every replica of a child that implements
-         * {@link MessageReceiver}.
+         * {@code MessageReceiver}.
          * @param <R> the reply type
          * @param key the child ID
          * @param message the message
@@ -242,7 +262,7 @@ public interface Hub {
          * @param api an interface that the child implements
          * @param key the child ID
          * @param timeout the timeout of each call, or {@code null} to use
-         * {@link CallTimeout} or the default
+         * {@code CallTimeout} or the default
          * @return the proxy
          */
         <T> T client(Class<T> api, ChildKey key, @Nullable Duration timeout);
@@ -295,7 +315,7 @@ public interface Hub {
         /**
          * Return access to the stored states of a named entity type.
          * @param <S> the type of the state
-         * @param type the value of the type's {@link HubProcess} annotation
+         * @param type the value of the type's {@code HubProcess} annotation
          * @param stateType the class of the state
          * @return the stored entities
          */

@@ -1,9 +1,8 @@
-package io.processhub.migration;
+package io.processhub.internal.core.migration;
 
 import java.time.Duration;
 
 import io.processhub.MigrationStrategy;
-import io.processhub.internal.core.migration.MoveBatches;
 
 /**
  * {@link MigrationStrategy} that stops a child on the old member and then starts it on
