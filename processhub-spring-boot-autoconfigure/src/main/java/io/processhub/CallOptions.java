@@ -17,21 +17,17 @@ public final class CallOptions {
     /** The maximum length of an idempotency key, in characters. */
     public static final int MAX_KEY_LENGTH = 512;
 
-    private static final CallOptions DEFAULTS = new CallOptions(null, null, false, null);
+    private static final CallOptions DEFAULTS = new CallOptions(null, null, null);
 
     private final @Nullable Duration timeout;
 
     private final @Nullable String idempotencyKey;
 
-    private final boolean declaredExceptions;
-
     private final @Nullable String entityType;
 
-    private CallOptions(@Nullable Duration timeout, @Nullable String idempotencyKey, boolean declaredExceptions,
-            @Nullable String entityType) {
+    private CallOptions(@Nullable Duration timeout, @Nullable String idempotencyKey, @Nullable String entityType) {
         this.timeout = timeout;
         this.idempotencyKey = idempotencyKey;
-        this.declaredExceptions = declaredExceptions;
         this.entityType = entityType;
     }
 
@@ -63,7 +59,7 @@ public final class CallOptions {
      */
     public CallOptions withTimeout(Duration timeout) {
         Values.requirePositive("timeout", timeout);
-        return new CallOptions(timeout, this.idempotencyKey, this.declaredExceptions, this.entityType);
+        return new CallOptions(timeout, this.idempotencyKey, this.entityType);
     }
 
     /**
@@ -86,31 +82,7 @@ public final class CallOptions {
                     + " (expected: 1 to " + MAX_KEY_LENGTH + " characters)");
         }
         Values.requireWellFormed("idempotency key", key);
-        return new CallOptions(this.timeout, key, this.declaredExceptions, this.entityType);
-    }
-
-    /**
-     * Make a client proxy throw the exceptions in a method's {@code throws} clause as
-     * their own type instead of as a {@link ChildCallException}. Entity proxies always do
-     * so.
-     * <p>
-     * A method can also declare framework and JDK exceptions.
-     * {@code ResponseStatusException} and {@code ErrorResponseException} keep their
-     * status, headers and body, and {@code AccessDeniedException} covers denials by
-     * {@code @PreAuthorize}. A field of a Spring or Jakarta exception that JSON cannot
-     * represent arrives empty. If your own exception has such a field, mark it
-     * {@code transient}; otherwise, the caller receives a {@code ChildCallException}.
-     * <p>
-     * An exception that is stored under an idempotency key keeps its type if you move its
-     * class, but not if you rename it. A subclass of the declared exception must stay
-     * below the same two top package levels, such as {@code com.example}.
-     * <p>
-     * The message and the non-transient fields are sent as JSON, without the cause or the
-     * stack trace. Declaring {@code Exception} or {@code RuntimeException} has no effect.
-     * @return the modified copy
-     */
-    public CallOptions withDeclaredExceptions() {
-        return new CallOptions(this.timeout, this.idempotencyKey, true, this.entityType);
+        return new CallOptions(this.timeout, key, this.entityType);
     }
 
     /**
@@ -120,7 +92,7 @@ public final class CallOptions {
      * @return the modified copy
      */
     public CallOptions withEntityType(String type) {
-        return new CallOptions(this.timeout, this.idempotencyKey, this.declaredExceptions, type);
+        return new CallOptions(this.timeout, this.idempotencyKey, type);
     }
 
     /**
@@ -140,14 +112,6 @@ public final class CallOptions {
     }
 
     /**
-     * Return whether declared exceptions are thrown as their own type.
-     * @return {@code true} if they are
-     */
-    public boolean declaredExceptions() {
-        return this.declaredExceptions;
-    }
-
-    /**
      * Return the entity type to call.
      * @return the type, or {@code null} to derive it from the interface
      */
@@ -159,19 +123,18 @@ public final class CallOptions {
     public boolean equals(@Nullable Object other) {
         return other instanceof CallOptions that && Objects.equals(this.timeout, that.timeout)
                 && Objects.equals(this.idempotencyKey, that.idempotencyKey)
-                && this.declaredExceptions == that.declaredExceptions
                 && Objects.equals(this.entityType, that.entityType);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(this.timeout, this.idempotencyKey, this.declaredExceptions, this.entityType);
+        return Objects.hash(this.timeout, this.idempotencyKey, this.entityType);
     }
 
     @Override
     public String toString() {
-        return "CallOptions[timeout=" + this.timeout + ", idempotencyKey=" + this.idempotencyKey
-                + ", declaredExceptions=" + this.declaredExceptions + ", entityType=" + this.entityType + "]";
+        return "CallOptions[timeout=" + this.timeout + ", idempotencyKey=" + this.idempotencyKey + ", entityType="
+                + this.entityType + "]";
     }
 
 }

@@ -7,7 +7,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.processhub.AlarmListener;
-import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
 import io.processhub.ChildContext;
 import io.processhub.ChildLifecycle;
@@ -152,9 +151,7 @@ class EntityTestKitTest {
             kit.client(LoanApi.class).borrow(Duration.ofDays(1));
             kit.timePasses(Duration.ofDays(2));
             assertThat(this.events).containsExactly("argument", "activate");
-            assertThatExceptionOfType(ChildCallException.class).isThrownBy(kit.client(LoanApi.class)::giveBack);
-            assertThatExceptionOfType(FeesDue.class)
-                .isThrownBy(kit.client(LoanApi.class, CallOptions.defaults().withDeclaredExceptions())::giveBack);
+            assertThatExceptionOfType(FeesDue.class).isThrownBy(kit.client(LoanApi.class)::giveBack);
             assertThatIllegalStateException().isThrownBy(kit::passivate).withMessageContaining("not an entity");
             kit.move();
             assertThat(kit.savedState()).contains(new Loan.State(2, ""));

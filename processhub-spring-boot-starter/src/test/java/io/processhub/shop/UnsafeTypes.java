@@ -1,6 +1,5 @@
 package io.processhub.shop;
 
-import io.processhub.CallOptions;
 import io.processhub.ChildContext;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
@@ -102,8 +101,7 @@ class UnsafeTypes {
         public void transfer(String to, long cents) {
             book(-cents, null);
             try {
-                this.hub.client(Shop.WalletApi.class, to, CallOptions.defaults().withDeclaredExceptions())
-                    .receive(cents);
+                this.hub.client(Shop.WalletApi.class, to).receive(cents);
             }
             catch (Shop.RefusedException ex) {
                 book(cents, null);

@@ -124,14 +124,13 @@ public final class ChildClient implements InvocationHandler {
     }
 
     /** Describes how an interface method is called on the child. */
-    private record Target(Signature signature, List<Class<?>> exceptions, boolean async, Duration timeout) {
+    private record Target(Signature signature, boolean async, Duration timeout) {
 
         static Target of(Class<?> api, Method method) {
             ResolvableType owner = ResolvableType.forClass(api).as(method.getDeclaringClass());
             return new Target(
                     new Signature(ChildMethods.id(api, method), ChildMethods.parameters(method, owner),
-                            ChildMethods.reply(method, owner)),
-                    DeclaredExceptions.of(method),
+                            ChildMethods.reply(method, owner), DeclaredExceptions.of(method)),
                     returnsFuture(method) || ReactiveReturnAdapter.isKnown(method.getReturnType()),
                     timeout(api, method));
         }
@@ -218,9 +217,6 @@ public final class ChildClient implements InvocationHandler {
 
     private CompletableFuture<@Nullable Object> call(Target target, @Nullable Object[] args) {
         Signature signature = target.signature();
-        if (this.options.declaredExceptions()) {
-            signature = new Signature(signature.id(), signature.parameters(), signature.reply(), target.exceptions());
-        }
         // The last argument of a suspend function is its continuation.
         int count = signature.parameters().length;
         return this.calls.call(this.key, signature, (args.length > count) ? Arrays.copyOf(args, count) : args,
@@ -328,7 +324,7 @@ case ChildCallException call ->
                     new ChildCallException(call.key(), call.reason(), String.valueOf(call.getMessage()), call.thrown(), call.wasNotExecuted(), call.isRetrySafe());
                 case HubNotRunningException closed -> closed;
                 case Throwable invalid when Violations.areReportedBy(invalid) -> invalid.fillInStackTrace();
-                case Throwable declared when target.exceptions().stream().anyMatch((type) -> type.isInstance(declared)) ->
+                case Throwable declared when target.signature().exceptions().stream().anyMatch((type) -> type.isInstance(declared)) ->
  declared.fillInStackTrace();
                 case null, default -> new IllegalStateException(ex.getCause());
             };

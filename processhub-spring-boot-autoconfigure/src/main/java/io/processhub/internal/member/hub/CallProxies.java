@@ -83,8 +83,7 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
 
     @Override
     public <T> T entity(Class<T> api, String id, CallOptions options) {
-        return whenTypesAreKnown(api,
-                () -> clientWithOptions(api, entityKey(api, id, options), options.withDeclaredExceptions()));
+        return whenTypesAreKnown(api, () -> clientWithOptions(api, entityKey(api, id, options), options));
     }
 
     /**

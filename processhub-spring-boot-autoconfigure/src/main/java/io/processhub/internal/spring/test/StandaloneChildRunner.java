@@ -559,7 +559,7 @@ public final class StandaloneChildRunner {
 
     /** Return a client proxy with options. A call is not retried, even with a key. */
     public <T> T client(Class<T> api, CallOptions options) {
-        return client(api, this.key, isEntity() ? options.withDeclaredExceptions() : options, (_) -> this, this.json);
+        return client(api, this.key, options, (_) -> this, this.json);
     }
 
     /** Return a client that looks up its child at each call. */

@@ -62,7 +62,7 @@ class StandaloneTemplate extends ProcessHubTemplate {
     @Override
     public <T> T entity(Class<T> api, String id, CallOptions options) {
         // A constructor may request the client before the entity's kit is connected.
-        return StandaloneChildRunner.client(api, entityKey(api, id, options), options.withDeclaredExceptions(),
+        return StandaloneChildRunner.client(api, entityKey(api, id, options), options,
                 (_) -> this.runners.apply(entityKey(api, id, options)), this.values);
     }
 

@@ -330,10 +330,8 @@ class EntityClusterTest {
         Money account = hub().client(Money.class, this.id);
         assertThat(account.deposit(5)).isEqualTo(105);
         assertThat(rows("STATE")).as("despite the checkpoint delay of an hour").isOne();
-        assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> account.withdraw(200));
-        assertThatExceptionOfType(InsufficientFunds.class)
-            .isThrownBy(() -> hub().client(Money.class, this.id, CallOptions.defaults().withDeclaredExceptions())
-                .withdraw(200));
+        assertThat(this.cluster.members()).allSatisfy((member) -> assertThatExceptionOfType(InsufficientFunds.class)
+            .isThrownBy(() -> member.hub().client(Money.class, this.id).withdraw(200)));
         account.wakeAt(this.probe.instant().plusSeconds(60));
         TestMember holder = this.cluster.awaitRunning(this.id);
         hub().move(this.id, other(holder).hub().localMember().id()).join();

@@ -123,14 +123,12 @@ public final class AccountCluster implements AutoCloseable {
 
         private Accounts.Account with(CallOptions options) {
             return this.cluster.hub()
-                .client(Accounts.Account.class, this.id,
-                        options.withDeclaredExceptions().withTimeout(TestApplications.LONG));
+                .client(Accounts.Account.class, this.id, options.withTimeout(TestApplications.LONG));
         }
 
         public AdvisedAccounts.Api advised(CallOptions options) {
             return this.cluster.hub()
-                .client(AdvisedAccounts.Api.class, this.id,
-                        options.withDeclaredExceptions().withTimeout(TestApplications.LONG));
+                .client(AdvisedAccounts.Api.class, this.id, options.withTimeout(TestApplications.LONG));
         }
 
         /** Return the status of each stored message to this child. */

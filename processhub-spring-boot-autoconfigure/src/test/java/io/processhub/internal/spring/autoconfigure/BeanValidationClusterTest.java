@@ -81,7 +81,7 @@ class BeanValidationClusterTest {
 
     @Test
     void declaredAndStoredExceptionHasViolations() {
-        Profile profile = hub.entity(Profile.class, "keyed", CallOptions.idempotent("k").withDeclaredExceptions());
+        Profile profile = hub.entity(Profile.class, "keyed", CallOptions.idempotent("k"));
         assertViolates(() -> profile.order(List.of(new Line(0))), "order.lines[0].pieces");
         assertViolates(() -> profile.order(List.of(new Line(0))), "order.lines[0].pieces");
     }

@@ -188,8 +188,7 @@ class DevToolsRestartClusterTest {
                 hub.entity(Cart.class, "1", CallOptions.idempotent("key")).add(items);
                 hub.send(Cart.class, "1", (receiver) -> receiver.add(items));
                 await().until(() -> cart.content().items().size() == 2);
-                assertThatThrownBy(hub.entity(Cart.class, "1", CallOptions.defaults().withDeclaredExceptions())::order)
-                    .isInstanceOf(SoldOut.class);
+                assertThatThrownBy(hub.entity(Cart.class, "1")::order).isInstanceOf(SoldOut.class);
                 return cart.add(List.of()).size();
             };
         }

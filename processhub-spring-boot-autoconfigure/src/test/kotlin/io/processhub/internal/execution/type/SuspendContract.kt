@@ -109,7 +109,7 @@ abstract class SuspendContract {
 
     @Test
     fun declaredExceptionAndStoredReplyArrive(): Unit = runBlocking {
-        val declaring = hub.entity(Tally::class.java, "keys", CallOptions.defaults().withDeclaredExceptions())
+        val declaring = hub.entity(Tally::class.java, "keys")
         assertThatThrownBy { runBlocking { declaring.add(20, true) } }.isInstanceOf(IOException::class.java)
         val keyed = hub.entity(Tally::class.java, "keys", CallOptions.idempotent("k"))
         assertThat(listOf(keyed.add(21, false), keyed.add(21, false), rows(21))).containsExactly(21, 21, 1)
