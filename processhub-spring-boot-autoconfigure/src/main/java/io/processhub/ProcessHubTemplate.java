@@ -23,12 +23,16 @@ public class ProcessHubTemplate implements ProcessHubOperations {
 
     private final Hub hub;
 
-    /**
-     * Create a template for the given hub.
-     * @param hub the hub to delegate to
-     */
-    public ProcessHubTemplate(Hub hub) {
+    ProcessHubTemplate(Hub hub) {
         this.hub = hub;
+    }
+
+    /**
+     * Create a template for the same hub as another one.
+     * @param template the template whose hub to use
+     */
+    protected ProcessHubTemplate(ProcessHubTemplate template) {
+        this(template.hub);
     }
 
     @Override

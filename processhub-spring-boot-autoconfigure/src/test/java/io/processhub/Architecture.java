@@ -8,6 +8,7 @@ import java.lang.classfile.instruction.MonitorInstruction;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.hazelcast.instance.EndpointQualifier;
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -27,7 +29,11 @@ import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaType;
+import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
@@ -353,6 +359,49 @@ final class Architecture {
             .stream()
             .anyMatch((field) -> Collections.disjoint(field.getModifiers(),
                     Set.of(JavaModifier.PRIVATE, JavaModifier.STATIC, JavaModifier.SYNTHETIC)));
+    }
+
+    /** Covers supertypes, type arguments, annotations and protected members too. */
+    static ArchRule publicTypesExposeNoInternalOnes() {
+        return classes().that(describe("are API", Architecture::isApi))
+            .should(new ArchCondition<>("expose no internal type") {
+
+                @Override
+                public void check(JavaClass type, ConditionEvents events) {
+                    exposedBy(type).filter((exposed) -> isInternal(exposed.getBaseComponentType()))
+                        .forEach((exposed) -> events.add(
+                                SimpleConditionEvent.violated(type, type.getName() + " exposes " + exposed.getName())));
+                }
+
+            });
+    }
+
+    private static boolean isApi(JavaClass type) {
+        return !isInternal(type) && isVisible(type)
+                && type.getEnclosingClass().filter(JavaClass::isFullyImported).map(Architecture::isApi).orElse(true);
+    }
+
+    private static boolean isInternal(JavaClass type) {
+        return type.getName().startsWith(ROOT + ".internal.");
+    }
+
+    private static boolean isVisible(HasModifiers element) {
+        return !Collections.disjoint(element.getModifiers(), Set.of(JavaModifier.PUBLIC, JavaModifier.PROTECTED));
+    }
+
+    private static Stream<JavaClass> exposedBy(JavaClass type) {
+        List<JavaType> types = new ArrayList<>(type.getInterfaces());
+        type.getSuperclass().ifPresent(types::add);
+        types.addAll(type.getTypeParameters());
+        type.getAnnotations().forEach((annotation) -> types.add(annotation.getRawType()));
+        for (JavaMember member : type.getAllMembers().stream().filter(Architecture::isVisible).toList()) {
+            types.addAll(member.getAllInvolvedRawTypes());
+            member.getAnnotations().forEach((annotation) -> types.add(annotation.getRawType()));
+            if (member instanceof JavaCodeUnit code) {
+                types.addAll(code.getExceptionTypes());
+            }
+        }
+        return types.stream().flatMap((exposed) -> exposed.getAllInvolvedRawTypes().stream());
     }
 
     static ArchRule hazelcastIsNamedWhereItIs() {

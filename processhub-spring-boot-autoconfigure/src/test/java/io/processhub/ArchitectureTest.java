@@ -107,7 +107,8 @@ class ArchitectureTest {
                 Architecture.noSynchronizedBlocks(), Architecture.noClockOrRandomTypes(),
                 Architecture.noCallsForTimeOrRandomness(), Architecture.onlyTheEscapingLoggerIsUsed(),
                 Architecture.applicationCodeRunsOnIsolatedThreads(), Architecture.everyPackageIsNullMarked(),
-                Architecture.hazelcastIsNamedWhereItIs(), Architecture.constructorsTakeWhatTheyNeed())
+                Architecture.hazelcastIsNamedWhereItIs(), Architecture.constructorsTakeWhatTheyNeed(),
+                Architecture.publicTypesExposeNoInternalOnes())
             .map((rule) -> Named.of(rule.getDescription(), rule));
     }
 
@@ -147,6 +148,9 @@ class ArchitectureTest {
                         RuleBreakers.AsksForMillis.class, RuleBreakers.AsksForNanos.class,
                         RuleBreakers.AsksForANumber.class, RuleBreakers.AsksForAnId.class, RuleBreakers.Shuffles.class),
                 breaks(Architecture.onlyTheEscapingLoggerIsUsed(), RuleBreakers.Logs.class),
+                breaks(Architecture.publicTypesExposeNoInternalOnes(), ApiBreakers.Extends.class,
+                        ApiBreakers.Takes.class, ApiBreakers.ReturnsAList.class, ApiBreakers.HasAnArray.class,
+                        ApiBreakers.Throws.class),
                 breaks(Architecture.everyPackageIsNullMarked(), HazelcastInstance.class),
                 breaks(Architecture.hazelcastIsNamedWhereItIs(), RuleBreakers.HazelcastClaims.class))
             .flatMap((some) -> some);

@@ -2,6 +2,7 @@ package io.processhub.autoconfigure;
 
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.Hub;
+import io.processhub.internal.Templates;
 import io.processhub.internal.spring.autoconfigure.HubConfiguration;
 import io.processhub.internal.spring.autoconfigure.OnNamedHubsCondition;
 
@@ -30,7 +31,7 @@ public final class ProcessHubAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     ProcessHubTemplate processHubTemplate(Hub hub) {
-        return new ProcessHubTemplate(hub);
+        return Templates.of(hub);
     }
 
 }

@@ -2,7 +2,6 @@ package io.processhub.cloud;
 
 import java.util.List;
 
-import io.processhub.internal.Hub;
 import io.processhub.internal.spring.cloud.ChildRoutes;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -13,6 +12,7 @@ import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpHeaders;
 
 /**
@@ -38,11 +38,12 @@ public final class ChildRoutingSupplier extends DelegatingServiceInstanceListSup
     /**
      * Create a supplier that filters the instances of another supplier.
      * @param delegate the supplier of all instances of the service
-     * @param hubs the hubs to search for the child, in order
+     * @param context the context whose hubs, and those of its ancestors, are searched for
+     * the child
      */
-    public ChildRoutingSupplier(ServiceInstanceListSupplier delegate, List<Hub> hubs) {
+    public ChildRoutingSupplier(ServiceInstanceListSupplier delegate, ConfigurableApplicationContext context) {
         super(delegate);
-        this.routes = new ChildRoutes(hubs);
+        this.routes = new ChildRoutes(context.getBeanFactory());
     }
 
     @Override

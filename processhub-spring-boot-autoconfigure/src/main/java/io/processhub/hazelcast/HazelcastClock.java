@@ -8,10 +8,10 @@ import io.processhub.internal.hazelcast.bridge.SteadyClock;
  * application uses Hazelcast before Spring starts, select this class with {@code
  * -Dcom.hazelcast.clock.impl=io.processhub.hazelcast.HazelcastClock}.
  */
-public final class HazelcastClock extends SteadyClock {
+final class HazelcastClock extends SteadyClock {
 
-    /** Create the clock. Hazelcast calls this constructor. */
-    public HazelcastClock() {
+    /** Hazelcast calls this constructor by reflection. */
+    HazelcastClock() {
     }
 
 }

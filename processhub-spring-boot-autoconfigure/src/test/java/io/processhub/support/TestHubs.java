@@ -31,6 +31,7 @@ import io.processhub.SynchronizationStrategy;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.hazelcast.MapQuorum;
+import io.processhub.internal.Templates;
 import io.processhub.internal.cluster.arbiter.Arbiter;
 import io.processhub.internal.cluster.records.RegistryMap;
 import io.processhub.internal.cluster.transport.Cluster;
@@ -233,7 +234,7 @@ public class TestHubs implements AutoCloseable {
             this.hub = new LocalHub(TestHubs.this.settings, 1, Map.of(), Member.Application.UNKNOWN, parts.cluster(),
                     parts.map(), TestHubs.this.states.apply(parts.store()), workers, guard, TestHubs.this.arbiter.get(),
                     parts.listener(), ChildObserver.NONE, ExecutionSettings.DEFAULT);
-            this.template = new ProcessHubTemplate(this.hub);
+            this.template = Templates.of(this.hub);
         }
 
         public MemberId id() {

@@ -23,6 +23,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.StateSerializer;
 import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.hazelcast.MapQuorum;
+import io.processhub.internal.Templates;
 import io.processhub.internal.cluster.records.ChildTable;
 import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.internal.core.settings.LeaseSettings;
@@ -486,7 +487,7 @@ public final class HubBeans {
     }
 
     ProcessHubTemplate template() {
-        return new ProcessHubTemplate(get(LocalHub.class));
+        return Templates.of(get(LocalHub.class));
     }
 
     HubConfigSummary summary() {

@@ -12,6 +12,7 @@ import io.processhub.Member;
 import io.processhub.internal.Hub;
 import io.processhub.internal.member.hub.LocalHub;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
@@ -20,10 +21,12 @@ import org.springframework.cloud.client.ServiceInstance;
  * instance. Host names in the metadata are resolved on each lookup, so IP addresses are
  * preferable.
  */
-public record ChildRoutes(List<Hub> hubs) {
+public final class ChildRoutes {
 
-    public ChildRoutes {
-        hubs = (hubs instanceof CreatedHubs) ? hubs : List.copyOf(hubs);
+    private final List<Hub> hubs;
+
+    public ChildRoutes(BeanFactory beans) {
+        this.hubs = new CreatedHubs(beans);
     }
 
     /**

@@ -2,10 +2,10 @@ package io.processhub.internal.spring.cloud;
 
 import io.processhub.cloud.ChildRoutingSupplier;
 
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -20,7 +20,7 @@ import org.springframework.core.env.Environment;
 public class ChildRoutingConfiguration {
 
     @Bean
-    static BeanPostProcessor processHubChildRouting(BeanFactory beans, Environment environment) {
+    static BeanPostProcessor processHubChildRouting(ConfigurableApplicationContext context, Environment environment) {
         String own = ServiceIds.own(environment);
         return new BeanPostProcessor() {
 
@@ -28,7 +28,7 @@ public class ChildRoutingConfiguration {
             public Object postProcessAfterInitialization(Object bean, String beanName) {
                 return (bean instanceof ServiceInstanceListSupplier supplier
                         && own.equalsIgnoreCase(supplier.getServiceId()) && !routes(supplier))
-                                ? new ChildRoutingSupplier(supplier, new CreatedHubs(beans)) : bean;
+                                ? new ChildRoutingSupplier(supplier, context) : bean;
             }
 
         };

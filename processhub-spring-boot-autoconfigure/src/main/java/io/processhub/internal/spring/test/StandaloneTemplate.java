@@ -10,6 +10,7 @@ import io.processhub.CallOptions;
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.Hub;
+import io.processhub.internal.Templates;
 import io.processhub.internal.core.key.EntityKeys;
 import io.processhub.internal.support.json.ValueJson;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ class StandaloneTemplate extends ProcessHubTemplate {
 
     StandaloneTemplate(ValueJson values, Function<Class<?>, String> types,
             Function<ChildKey, StandaloneChildRunner> runners) {
-        super(missingHub());
+        super(Templates.of(missingHub()));
         this.values = values;
         this.types = types;
         this.runners = runners;

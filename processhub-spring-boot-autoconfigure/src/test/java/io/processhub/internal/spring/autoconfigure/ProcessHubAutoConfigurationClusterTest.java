@@ -17,6 +17,7 @@ import io.processhub.RestartPolicy;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.autoconfigure.SeveralHubsAutoConfiguration;
 import io.processhub.internal.Hub;
+import io.processhub.internal.Templates;
 import io.processhub.internal.core.migration.ColdSwap;
 import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.internal.core.synchronization.PubSub;
@@ -325,7 +326,7 @@ class ProcessHubAutoConfigurationClusterTest {
     static final class Logging extends ProcessHubTemplate {
 
         Logging(Hub hub) {
-            super(hub);
+            super(Templates.of(hub));
         }
 
     }

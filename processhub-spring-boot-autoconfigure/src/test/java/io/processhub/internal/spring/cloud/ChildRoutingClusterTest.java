@@ -258,8 +258,8 @@ class ChildRoutingClusterTest {
         static class RoutingOfTheService {
 
             @Bean
-            ServiceInstanceListSupplier outer() {
-                return new Outer(new ChildRoutingSupplier(new EmptySupplier(), List.of()));
+            ServiceInstanceListSupplier outer(ConfigurableApplicationContext context) {
+                return new Outer(new ChildRoutingSupplier(new EmptySupplier(), context));
             }
 
         }
