@@ -47,7 +47,7 @@ public final class HubHealthAutoConfiguration {
         Map<String, HubHealthIndicator> entries = new LinkedHashMap<>();
         hubs.orderedStream()
             .forEach((parts) -> entries.put(entry(parts.configSummary().hubId()),
-                    new HubHealthIndicator(parts.hub(), parts.lifecycle(), parts.hub()::carrierBlockers,
+                    new HubHealthIndicator(parts.hub(), parts.lifecycle(), parts.hub().inspector()::carrierBlockers,
                             () -> details(parts, schedules), properties.failingShare(), tls.getIfAvailable(),
                             showsErrors(context))));
         return CompositeHealthContributor.fromMap(entries);

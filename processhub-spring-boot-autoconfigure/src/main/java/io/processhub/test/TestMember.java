@@ -122,7 +122,7 @@ public final class TestMember {
     }
 
     boolean isHalted() {
-        ProbationStatus probation = this.local.probations().get(this.id);
+        ProbationStatus probation = this.local.inspector().probations().get(this.id);
         return probation != null && probation.halted();
     }
 

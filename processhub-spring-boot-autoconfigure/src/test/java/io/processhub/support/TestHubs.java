@@ -49,6 +49,9 @@ import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.member.hub.LocalHub;
+import io.processhub.internal.member.setup.ChildEnvironment;
+import io.processhub.internal.member.setup.ClusterAccess;
+import io.processhub.internal.member.setup.MemberDescription;
 import io.processhub.internal.storage.state.HandoverSettings;
 import io.processhub.internal.storage.state.StateSettings;
 import io.processhub.internal.storage.store.StateStore;
@@ -231,9 +234,12 @@ public class TestHubs implements AutoCloseable {
                     new HazelcastRegistryMap(instance, id, HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO),
                     new HazelcastStateStore(instance, id, HazelcastRegistryMap.DEFAULT_TIMEOUT, () -> Duration.ZERO),
                     new Listener(this.events, TestHubs.this.recordRegistryEvents)), this.pause);
-            this.hub = new LocalHub(TestHubs.this.settings, 1, Map.of(), Member.Application.UNKNOWN, parts.cluster(),
-                    parts.map(), TestHubs.this.states.apply(parts.store()), workers, guard, TestHubs.this.arbiter.get(),
-                    parts.listener(), ChildObserver.NONE, ExecutionSettings.DEFAULT);
+            this.hub = new LocalHub(TestHubs.this.settings,
+                    new MemberDescription(1, Map.of(), Member.Application.UNKNOWN),
+                    new ClusterAccess(parts.cluster(), parts.map(), guard, TestHubs.this.arbiter.get()),
+                    new ChildEnvironment(workers, TestHubs.this.states.apply(parts.store()), ChildObserver.NONE,
+                            ExecutionSettings.DEFAULT),
+                    parts.listener());
             this.template = Templates.of(this.hub);
         }
 

@@ -243,7 +243,7 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
         ChildKey key = target.entity() ? entityKey(target.api(), target.id(), CallOptions.defaults())
                 : ChildKey.of(target.id());
         Optional<String> known = EntityKeys.isEntity(key) ? Optional.of(EntityKeys.type(key))
-                : this.hub.placementOf(key).map((row) -> row.spec().type());
+                : this.hub.inspector().placementOf(key).map((row) -> row.spec().type());
         // A child that does not exist yet may be started before the message is given up.
         List<String> candidates = known.map(List::of)
             .orElseGet(

@@ -26,7 +26,7 @@ public record BusiestChildren(List<Row> busiest, List<String> unresponsive) {
         List<Member> members = all.stream()
             .filter((member) -> selected == null || member.id().equals(selected))
             .toList();
-        Map<MemberId, List<BusyChild>> reported = operated.hub().busiest(members);
+        Map<MemberId, List<BusyChild>> reported = operated.hub().inspector().busiest(members);
         List<Row> rows = members.stream()
             .flatMap((member) -> reported.getOrDefault(member.id(), List.of()).stream())
             .sorted(BusyChild.BUSIEST_FIRST)

@@ -80,6 +80,7 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
         List<BlockedCode> local = hub.hub().monitor().blocked(key::equals, MAX_STACKS);
         return !local.isEmpty() ? local
                 : hub.hub()
+                    .inspector()
                     .stalls()
                     .stream()
                     .flatMap((report) -> report.blocked().stream())

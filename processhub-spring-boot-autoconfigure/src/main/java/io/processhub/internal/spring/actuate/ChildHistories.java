@@ -33,6 +33,7 @@ public final class ChildHistories {
     ChildHistories(OperatedHub hub, List<ChildRecord> rows, int maxFailures, SanitizedValues values) {
         this.values = values;
         hub.hub()
+            .inspector()
             .histories(rows.stream().map(ChildRecord::key).toList(), maxFailures)
             .forEach((member, reported) -> reported.forEach((history) -> of(history.key()).put(member, history)));
     }

@@ -99,11 +99,11 @@ public final class HubHealthIndicator implements HealthIndicator {
      */
     public static Map<String, Object> detailsOf(LocalHub hub) {
         Map<String, Object> details = new LinkedHashMap<>();
-        List<String> peers = hub.unreachedPeers();
+        List<String> peers = hub.inspector().unreachedPeers();
         if (!peers.isEmpty()) {
             details.put("unreachedPeers", peers);
         }
-        Vitals vitals = hub.vitals();
+        Vitals vitals = hub.inspector().vitals();
         if (vitals.arbiterFailure() != null) {
             details.put("database", "the last request to the arbiter database failed (" + vitals.arbiterFailure()
                     + "). Until a request succeeds, this member cannot add or evict a voter. Children that are still"
@@ -114,14 +114,15 @@ public final class HubHealthIndicator implements HealthIndicator {
         Optional.ofNullable(vitals.alarms().problem()).ifPresent((problem) -> details.put("alarms", problem));
         Optional.ofNullable(vitals.failedActivation()).ifPresent((problem) -> details.put("activations", problem));
         Optional.ofNullable(vitals.undefinedTypes()).ifPresent((problem) -> details.put("undefinedTypes", problem));
-        Optional.ofNullable(hub.unknownFieldsProblem()).ifPresent((problem) -> details.put("unknownFields", problem));
-        Optional.ofNullable(hub.memory().problem()).ifPresent((problem) -> details.put("memory", problem));
+        Optional.ofNullable(hub.inspector().unknownFieldsProblem())
+            .ifPresent((problem) -> details.put("unknownFields", problem));
+        Optional.ofNullable(hub.inspector().memory().problem()).ifPresent((problem) -> details.put("memory", problem));
         hub.messages().snapshotProblem().ifPresent((problem) -> details.put("snapshot", problem));
         MessageBacklog messages = MessageBacklog.of(vitals.messages(), hub.messages().stalls());
         if (messages.deservesMention()) {
             details.put("messages", messages);
         }
-        List<String> noProgress = hub.noProgress();
+        List<String> noProgress = hub.inspector().noProgress();
         if (!noProgress.isEmpty()) {
             details.put("noProgress", noProgress);
         }
@@ -138,11 +139,11 @@ public final class HubHealthIndicator implements HealthIndicator {
                     Map.of("count", Math.max(blocked.size(), hub.monitor().blockedCount()), "longest", blocked));
         }
         Map<String, String> unproven = new LinkedHashMap<>();
-        hub.probations().forEach((member, status) -> unproven.put(member.address(), status.describe()));
+        hub.inspector().probations().forEach((member, status) -> unproven.put(member.address(), status.describe()));
         if (!unproven.isEmpty()) {
             details.put("unprovenMembers", unproven);
         }
-        Map<String, String> sources = hub.sourceProblems();
+        Map<String, String> sources = hub.inspector().sourceProblems();
         if (!sources.isEmpty()) {
             details.put("sources", sources);
         }
@@ -187,7 +188,7 @@ public final class HubHealthIndicator implements HealthIndicator {
             return "this member only calls, and no worker is available. Check that one has a quorum and runs with the same processhub.hub-id, processhub.cluster.name and database.";
         }
         String effect = "no quorum: this member runs no children and cannot start or stop any";
-        if (this.hub.vitals().arbitrated()) {
+        if (this.hub.inspector().vitals().arbitrated()) {
             return effect + " until the arbiter database lists it as a voter and all voters confirm its lease."
                     + " Check that the database commits writes and the other members are reachable. If all previous voters"
                     + " were killed, new members may wait for processhub.partition-tolerance.database.outage;"
@@ -208,10 +209,11 @@ public final class HubHealthIndicator implements HealthIndicator {
 
     private Optional<String> objection(UnhealthyChildren unhealthy) {
         if (this.needsProof) {
-            return Optional.ofNullable(this.hub.probations().get(this.hub.localMember().id()))
+            return Optional.ofNullable(this.hub.inspector().probations().get(this.hub.localMember().id()))
                 .map(ProbationStatus::describe);
         }
-        return this.hub.untriedTypes()
+        return this.hub.inspector()
+            .untriedTypes()
             .stream()
             .flatMap((type) -> Stream.ofNullable(unhealthy.objection(type, this.failingShare)))
             .reduce((one, other) -> one + "; " + other);
@@ -223,7 +225,7 @@ public final class HubHealthIndicator implements HealthIndicator {
         if (!quorum.held()) {
             health = Health.outOfService().withDetail(REASON, noQuorumReason(quorum));
         }
-        else if (this.hub.isCutOff()) {
+        else if (this.hub.inspector().isCutOff()) {
             health = Health.outOfService()
                 .withDetail(REASON,
                         "this member's children are suspended, because it has neither the votes of all members nor"

@@ -78,7 +78,7 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
                         : "Other instances run outside this cluster", problem.toString())));
         List<MemberRow> rows = new ArrayList<>();
         for (Member member : members) {
-            ProbationStatus probation = hub.probations().get(member.id());
+            ProbationStatus probation = hub.inspector().probations().get(member.id());
             rows.add(new MemberRow(member.id().value(), member.labels().getOrDefault(Member.NAME_LABEL, member.name()),
                     member.status().name(), member.weight(), member.application().version(), member.labels(),
                     census.active(member.id()), census.standby(member.id()),
@@ -93,23 +93,23 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
                 census.total(), census.states(), census.examples(), rows, census.types(), census.dots(),
                 MoveBatch.of(moves.list((_) -> true, RecentMoves.MAX_MOVES)), warnings, operated.entityTypes(),
                 (hub.messages().database() != null)
-                        ? MessageBacklog.of(hub.vitals().messages(), hub.messages().stalls()) : null,
-                hub.messages().limits().status(), hub.vitals().arbitrated(), census.failing(),
+                        ? MessageBacklog.of(hub.inspector().vitals().messages(), hub.messages().stalls()) : null,
+                hub.messages().limits().status(), hub.inspector().vitals().arbitrated(), census.failing(),
                 operated.erasures().stream().limit(10).map((erasure) -> erasure.row(values)).toList());
     }
 
     private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls, SanitizedValues values) {
         List<Warning> warnings = (tls != null) ? tlsWarnings(tls) : new ArrayList<>();
-        Vitals vitals = hub.vitals();
+        Vitals vitals = hub.inspector().vitals();
         add(warnings, "Writes to the durable store are failing or slow, or were lost", vitals.writes().problem());
         add(warnings, "Alarms are failing or late", values.error(vitals.alarms().problem(), null));
-        add(warnings, "This member is short of memory", hub.memory().problem());
+        add(warnings, "This member is short of memory", hub.inspector().memory().problem());
         add(warnings, "The database holds a long snapshot", hub.messages().snapshotProblem().orElse(null));
         hub.messages().pauses().describe(MAX_BLOCKED).forEach((pause) -> add(warnings, "Messages are paused", pause));
         add(warnings, "The last request to the arbiter database failed", vitals.arbiterFailure());
         List<Member> members = hub.members();
         for (Member member : members) {
-            ProbationStatus probation = hub.probations().get(member.id());
+            ProbationStatus probation = hub.inspector().probations().get(member.id());
             if (probation != null && probation.halted() && !member.isLeaving()) {
                 add(warnings, "Member " + member.name() + " is halted, and stays unready",
                         new ProbationStatus(probation.reason(), values.error(probation.error(), null), true)
@@ -120,10 +120,11 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
             add(warnings, "No member accepts children",
                     "All are cordoned or leaving, so no child can start or be taken over.");
         }
-        hub.sourceProblems()
+        hub.inspector()
+            .sourceProblems()
             .forEach((source, problem) -> add(warnings, "Child source " + source + " needs attention",
                     values.error(problem, null)));
-        for (Message.Stalls report : hub.stalls()) {
+        for (Message.Stalls report : hub.inspector().stalls()) {
             String member = report.member().address();
             report.stalled()
                 .forEach((step, count) -> warnings
@@ -135,7 +136,7 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
                 .forEach((code) -> warnings.add(new Warning("Child " + code.child() + " is blocked",
                         code.operation() + " has not returned for " + code.seconds() + " s on " + member + ".")));
         }
-        List<String> peers = hub.unreachedPeers();
+        List<String> peers = hub.inspector().unreachedPeers();
         if (!peers.isEmpty()) {
             warnings.add(new Warning("Some discovered instances have not joined", String.join(", ", peers)));
         }

@@ -45,6 +45,7 @@ public record MovePage(String migration, List<Move> moves, @Nullable Move rangeM
 
     private static @Nullable Move rangeMoveOf(OperatedHub hub, ChildKey key) {
         return hub.hub()
+            .inspector()
             .findArrival(key)
             .map((move) -> new Move(key.value(), move.from().value(), move.to().value(),
                     Instant.ofEpochMilli(move.at()), move.reason(), false, Role.ACTIVE, move.epoch(), null))

@@ -64,7 +64,7 @@ public record OperatedHub(HubConfigSummary config, LocalHub hub, ProcessHubOpera
     }
 
     private CompletableFuture<@Nullable ScheduleState> storedSchedule(ChildRecord row) {
-        return this.hub.storedState(row).<@Nullable ScheduleState>thenApply((stored) -> {
+        return this.hub.inspector().storedState(row).<@Nullable ScheduleState>thenApply((stored) -> {
             byte[] state = StateEnvelope.decode(stored).state();
             return (state != null) ? this.hub.states().decode(row.key(), row.spec().type(), state, ScheduleState.class)
                     : null;

@@ -70,6 +70,7 @@ public record PlanPage(int children, int moving, int stopping, QuorumEffect quor
             return QuorumEffect.KEPT;
         }
         return hub.hub()
+            .inspector()
             .isQuorumAfterLeave(remaining)
             .map((kept) -> kept ? QuorumEffect.KEPT : QuorumEffect.LOST)
             .orElse(QuorumEffect.UNKNOWN);

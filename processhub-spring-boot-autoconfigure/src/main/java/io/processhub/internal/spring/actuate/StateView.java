@@ -38,7 +38,7 @@ public record StateView(String id, Status status, int bytes, @Nullable String js
         }
         ChildRecord row = ChildPage.find(hub, key).orElseThrow(() -> EndedChild.notFound(hub, key));
         try {
-            return of(id, StateEnvelope.decode(hub.hub().storedState(row).join()), values);
+            return of(id, StateEnvelope.decode(hub.hub().inspector().storedState(row).join()), values);
         }
         catch (CompletionException ex) {
             throw new RejectedRequestException(RejectedRequestException.UNAVAILABLE,

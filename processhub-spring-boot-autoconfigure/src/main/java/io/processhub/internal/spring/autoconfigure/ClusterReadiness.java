@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.processhub.internal.hazelcast.DatabaseDirectory;
+import io.processhub.internal.member.hub.HubInspector;
 import io.processhub.internal.member.hub.HubLifecycle;
 import io.processhub.internal.member.hub.HubParts;
 import io.processhub.internal.member.hub.LocalHub;
@@ -78,8 +79,10 @@ final class ClusterReadiness implements SmartLifecycle {
                 Thread.sleep(50);
             }
             // The first calls would otherwise wait for that load, and might time out.
-            Polling.await(() -> hubs.stream().filter(LocalHub::isAlive).allMatch(LocalHub::hasLoadedRegistry),
-                    LOAD_TIMEOUT);
+            Polling.await(() -> hubs.stream()
+                .filter(LocalHub::isAlive)
+                .map(LocalHub::inspector)
+                .allMatch(HubInspector::hasLoadedRegistry), LOAD_TIMEOUT);
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
@@ -92,17 +95,17 @@ final class ClusterReadiness implements SmartLifecycle {
             .getIfUnique();
         Job job = Job.every(INTERVAL, "update the readiness", () -> {
             boolean lacksQuorum = hubs.stream().anyMatch((hub) -> hub.isAlive() && !hub.quorum().held());
-            update(hubs.stream().anyMatch((hub) -> hub.isAlive() && hub.isCutOff())
+            update(hubs.stream().anyMatch((hub) -> hub.isAlive() && hub.inspector().isCutOff())
                     || lacksQuorum && (members.problem() != null || members.hasOutsiders()
-                            || hubs.stream().anyMatch(LocalHub::isMerging)),
+                            || hubs.stream().map(LocalHub::inspector).anyMatch(HubInspector::isMerging)),
                     Objects.requireNonNull(availability));
         });
         this.monitor = (availability != null) ? job.start(new Scheduler("processhub-readiness"), INTERVAL) : job;
     }
 
     private static boolean isJoining(LocalHub hub, DatabaseDirectory members) {
-        return hub.vitals().arbitrated() && !hub.isCallOnly() && !hub.quorum().held()
-                && (!hub.isAwaitingAbsentVoters() || members.hasOutsiders());
+        return hub.inspector().vitals().arbitrated() && !hub.isCallOnly() && !hub.quorum().held()
+                && (!hub.inspector().isAwaitingAbsentVoters() || members.hasOutsiders());
     }
 
     private void onStartup(ApplicationEvent event) {

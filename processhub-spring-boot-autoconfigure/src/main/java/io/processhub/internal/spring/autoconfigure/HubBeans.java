@@ -29,6 +29,7 @@ import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.internal.core.settings.LeaseSettings;
 import io.processhub.internal.execution.event.EventRelay;
 import io.processhub.internal.execution.event.Hooks;
+import io.processhub.internal.execution.event.HubListener;
 import io.processhub.internal.execution.mailbox.ChildObserver;
 import io.processhub.internal.execution.monitor.ExecutionSettings;
 import io.processhub.internal.execution.transaction.ReactiveTransactions;
@@ -45,7 +46,10 @@ import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.member.hub.HubLifecycle;
 import io.processhub.internal.member.hub.HubParts;
 import io.processhub.internal.member.hub.LocalHub;
+import io.processhub.internal.member.setup.ChildEnvironment;
+import io.processhub.internal.member.setup.ClusterAccess;
 import io.processhub.internal.member.setup.HubConfigSummary;
+import io.processhub.internal.member.setup.MemberDescription;
 import io.processhub.internal.spring.autoconfigure.properties.DurabilityProperties;
 import io.processhub.internal.spring.autoconfigure.properties.HubNames;
 import io.processhub.internal.spring.autoconfigure.properties.HubPropertyNameValidator;
@@ -439,15 +443,17 @@ public final class HubBeans {
                 get(Hooks.class).watchTransactions(watcher);
                 get(ChildSources.class).watchTransactions(watcher);
             });
-        return new LocalHub(settings, this.properties.cluster().weight(), this.properties.cluster().labels(),
-                describeApplication(types), node.cluster(),
+        MemberDescription member = new MemberDescription(this.properties.cluster().weight(),
+                this.properties.cluster().labels(), describeApplication(types));
+        ClusterAccess access = new ClusterAccess(node.cluster(),
                 new HazelcastRegistryMap(node.hazelcast(), settings.hubId(), mapTimeout(), node.cluster()::roundTrip),
-                get(StateSettings.class), types, get(MapQuorum.class),
-                DatabaseArbitration.of(this.properties, settings, this.factory),
-                get(EventRelay.class).and(get(Hooks.class)).and(get(ChildSources.class)),
+                get(MapQuorum.class), DatabaseArbitration.of(this.properties, settings, this.factory));
+        HubListener listener = get(EventRelay.class).and(get(Hooks.class)).and(get(ChildSources.class));
+        ChildEnvironment children = new ChildEnvironment(types, get(StateSettings.class),
                 this.application.observer().getIfAvailable(() -> ChildObserver.NONE),
                 this.properties.toExecution(threadInitializer())
                     .observing(this.factory.getBeanProvider(ConnectionPressure.class).stream().toList()));
+        return new LocalHub(settings, member, access, children, listener);
     }
 
     /**

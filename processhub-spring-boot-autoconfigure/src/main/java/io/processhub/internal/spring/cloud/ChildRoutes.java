@@ -51,7 +51,7 @@ public final class ChildRoutes {
     }
 
     private static Optional<Member> holder(ChildKey child, Hub hub) {
-        return ((hub instanceof LocalHub local) ? local.placementOf(child) : hub.registry().find(child))
+        return ((hub instanceof LocalHub local) ? local.inspector().placementOf(child) : hub.registry().find(child))
             .flatMap((row) -> row.active())
             .map(Claim::member)
             .flatMap((id) -> hub.members().stream().filter((member) -> member.id().equals(id)).findFirst());

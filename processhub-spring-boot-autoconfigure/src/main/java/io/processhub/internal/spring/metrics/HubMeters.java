@@ -139,7 +139,7 @@ public final class HubMeters implements MeterBinder {
                 "Voters required for a quorum; 0 if no quorum is required");
         meters.gauge("processhub.quorum", (hub) -> (hub.isAlive() && hub.quorum().held()) ? 1 : 0,
                 "1 if this member may run children, 0 if not");
-        meters.gauge("processhub.arbiter", (hub) -> arbiter(hub.vitals()),
+        meters.gauge("processhub.arbiter", (hub) -> arbiter(hub.inspector().vitals()),
                 "0 if this member's last request to the arbiter database failed, otherwise 1");
         meters.gauge("processhub.registry.size", (_) -> this.counts.get().size, "Children on all members");
         meters.gauge("processhub.registry.pending", (_) -> this.counts.get().pending,
@@ -148,7 +148,8 @@ public final class HubMeters implements MeterBinder {
     }
 
     private static void bindSource(Meters meters, String source) {
-        Function<LocalHub, SourceStatus> status = (hub) -> hub.sourceStatuses().getOrDefault(source, SourceStatus.NONE);
+        Function<LocalHub, SourceStatus> status = (
+                hub) -> hub.inspector().sourceStatuses().getOrDefault(source, SourceStatus.NONE);
         meters.gauge("processhub.source.failures", (hub) -> status.apply(hub).failedPolls(),
                 "Polls of the source that have failed in a row");
         meters.gauge("processhub.source.returned", (hub) -> status.apply(hub).returned(),
@@ -164,26 +165,27 @@ public final class HubMeters implements MeterBinder {
                 "Calls and callbacks of children that have not returned in time");
         for (String step : Vitals.STALL_STEPS) {
             meters.with("step", step)
-                .gauge("processhub.children.stalled", (hub) -> hub.vitals().stalled().getOrDefault(step, 0),
+                .gauge("processhub.children.stalled", (hub) -> hub.inspector().vitals().stalled().getOrDefault(step, 0),
                         "Children that should be running but have been stalled for 30 seconds");
         }
         meters.gauge("processhub.children.quarantined", (_) -> this.counts.get().quarantined,
                 "Children parked on this member because they may have crashed other members");
         meters.gauge("processhub.children.failing", (_) -> this.counts.get().failing,
                 "Children that keep failing on this member, or whose standby is parked here");
-        meters.gauge("processhub.entities.active", LocalHub::activeEntities, "Entities that are active on this member");
-        meters.gauge("processhub.memory.pressure", (hub) -> hub.memory().pressure(),
+        meters.gauge("processhub.entities.active", (hub) -> hub.inspector().activeEntities(),
+                "Entities that are active on this member");
+        meters.gauge("processhub.memory.pressure", (hub) -> hub.inspector().memory().pressure(),
                 "Use of the memory budget for entities and states; 1 means that it is full");
-        meters.counter("processhub.registry.repairs", this.hub, (hub) -> hub.vitals().repairs(),
+        meters.counter("processhub.registry.repairs", this.hub, (hub) -> hub.inspector().vitals().repairs(),
                 "Records that differed between this member's view and the registry map and were repaired");
         meters.counter("processhub.takeover", this.takeovers, LongAdder::sum,
                 "Children that this member has taken over from lost members");
         meters.counter("processhub.conflicts", this.conflicts, LongAdder::sum,
                 "Children stopped on this member because another claim is valid");
-        meters.time("processhub.loop.lag", (hub) -> hub.vitals().loopLag(),
+        meters.time("processhub.loop.lag", (hub) -> hub.inspector().vitals().loopLag(),
                 "Longest recent delay before the hub processed an event");
-        if (this.hub.vitals().leaseRemaining() != null) {
-            meters.time("processhub.lease.remaining", (hub) -> hub.vitals().leaseRemaining(),
+        if (this.hub.inspector().vitals().leaseRemaining() != null) {
+            meters.time("processhub.lease.remaining", (hub) -> hub.inspector().vitals().leaseRemaining(),
                     "Time for which children may continue to run without a lease renewal");
         }
     }
@@ -206,11 +208,12 @@ public final class HubMeters implements MeterBinder {
         losses(meters.with("cause", "conflict"), CheckpointCounts::conflicts);
         writes(meters.with("outcome", "succeeded"), WriteMonitor.Status::succeeded);
         writes(meters.with("outcome", "failed"), WriteMonitor.Status::failed);
-        meters.time("processhub.store.pending", (hub) -> hub.vitals().writes().pending(),
+        meters.time("processhub.store.pending", (hub) -> hub.inspector().vitals().writes().pending(),
                 "Age of the oldest unfinished write to the durable store");
-        meters.time("processhub.alarms.overdue", (hub) -> hub.isAlive() ? hub.vitals().alarms().overdue() : null,
+        meters.time("processhub.alarms.overdue",
+                (hub) -> hub.isAlive() ? hub.inspector().vitals().alarms().overdue() : null,
                 "Time for which the oldest due alarm has waited for its first attempt");
-        meters.gauge("processhub.alarms.failing", (hub) -> hub.vitals().alarms().failing(),
+        meters.gauge("processhub.alarms.failing", (hub) -> hub.inspector().vitals().alarms().failing(),
                 "Due alarms whose last attempt failed");
     }
 
@@ -231,13 +234,15 @@ public final class HubMeters implements MeterBinder {
                             .orElse(0),
                         "Oldest due messages of the whole hub by what they are waiting for");
         }
-        meters.gauge("processhub.messages.due", (hub) -> hub.vitals().messages().due(),
+        meters.gauge("processhub.messages.due", (hub) -> hub.inspector().vitals().messages().due(),
                 "Due messages of the whole hub that await delivery");
-        meters.gauge("processhub.messages.dead", (hub) -> hub.vitals().messages().dead(),
+        meters.gauge("processhub.messages.dead", (hub) -> hub.inspector().vitals().messages().dead(),
                 "Dead letters of the whole hub that await an operator");
-        meters.time("processhub.messages.overdue", (hub) -> hub.isAlive() ? hub.vitals().messages().overdue() : null,
+        meters.time("processhub.messages.overdue",
+                (hub) -> hub.isAlive() ? hub.inspector().vitals().messages().overdue() : null,
                 "Time for which a message of the whole hub could have started and has not");
-        meters.time("processhub.messages.oldest", (hub) -> hub.isAlive() ? hub.vitals().messages().age() : null,
+        meters.time("processhub.messages.oldest",
+                (hub) -> hub.isAlive() ? hub.inspector().vitals().messages().age() : null,
                 "Time for which the oldest due message of the whole hub has waited");
     }
 
@@ -251,18 +256,19 @@ public final class HubMeters implements MeterBinder {
     }
 
     private void writes(Meters meters, Function<WriteMonitor.Status, WriteMonitor.Totals> totals) {
-        meters.timer("processhub.store.writes", this.hub, (hub) -> totals.apply(hub.vitals().writes()).count(),
-                (hub) -> totals.apply(hub.vitals().writes()).nanos(),
+        meters.timer("processhub.store.writes", this.hub,
+                (hub) -> totals.apply(hub.inspector().vitals().writes()).count(),
+                (hub) -> totals.apply(hub.inspector().vitals().writes()).nanos(),
                 "Batches that this member has written to the durable store");
     }
 
     private void checkpoints(Meters meters, ToDoubleFunction<CheckpointCounts> count) {
-        meters.counter("processhub.checkpoints", this.hub, (hub) -> count.applyAsDouble(hub.checkpoints()),
+        meters.counter("processhub.checkpoints", this.hub, (hub) -> count.applyAsDouble(hub.inspector().checkpoints()),
                 "Checkpoints of this member's children");
     }
 
     private void losses(Meters meters, ToDoubleFunction<CheckpointCounts> count) {
-        meters.counter("processhub.state.lost", this.hub, (hub) -> count.applyAsDouble(hub.checkpoints()),
+        meters.counter("processhub.state.lost", this.hub, (hub) -> count.applyAsDouble(hub.inspector().checkpoints()),
                 "Losses of stored state that this member detected");
     }
 

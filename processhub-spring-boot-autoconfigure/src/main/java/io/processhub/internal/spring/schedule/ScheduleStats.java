@@ -124,7 +124,7 @@ public final class ScheduleStats {
             this.stall.continues("child " + key() + " is not running");
         }
         else {
-            this.stall.continues(this.hub.vitals().writes().problem());
+            this.stall.continues(this.hub.inspector().vitals().writes().problem());
         }
     }
 

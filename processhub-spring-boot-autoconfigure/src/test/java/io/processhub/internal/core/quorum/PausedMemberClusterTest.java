@@ -35,7 +35,7 @@ class PausedMemberClusterTest {
             caller.startAll(specs);
             await().until(() -> !held.workers.running().isEmpty());
             CompletableFuture<Void> over = held.pause.begin();
-            await().until(() -> Duration.ZERO.equals(held.hub.vitals().leaseRemaining()));
+            await().until(() -> Duration.ZERO.equals(held.hub.inspector().vitals().leaseRemaining()));
             held.workers.running().keySet().forEach((key) -> caller.template.tell(key.value(), "count"));
             await().pollDelay(PAUSE).until(() -> true);
             over.complete(null);

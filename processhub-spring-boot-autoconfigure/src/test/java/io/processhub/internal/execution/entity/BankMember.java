@@ -99,7 +99,7 @@ final class BankMember {
             case "balance" ->
                 text(hub.entity(WalletApi.class, words[2], CallOptions.defaults().withEntityType(words[1])).balance());
             case "deactivations" -> deactivations.toString();
-            case "active" -> String.valueOf(context.getBean(LocalHub.class).activeEntities());
+            case "active" -> String.valueOf(context.getBean(LocalHub.class).inspector().activeEntities());
             case "heap" -> {
                 System.gc();
                 yield String.valueOf(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());

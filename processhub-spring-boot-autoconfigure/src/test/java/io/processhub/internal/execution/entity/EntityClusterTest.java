@@ -219,7 +219,7 @@ class EntityClusterTest {
         }
         soon().until(() -> this.cluster.members()
             .stream()
-            .allMatch((member) -> member.bean(LocalHub.class).activeEntities() <= 20));
+            .allMatch((member) -> member.bean(LocalHub.class).inspector().activeEntities() <= 20));
         assertThat(this.probe.count(event("deactivate", "wallet"))).isZero();
         assertThat(this.probe.count("deactivate wallet/0" + this.id)).isOne();
         IntStream.range(0, 100)

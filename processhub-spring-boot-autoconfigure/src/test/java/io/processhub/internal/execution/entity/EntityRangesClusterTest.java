@@ -154,7 +154,7 @@ class EntityRangesClusterTest {
         ProcessHubTemplate hub = this.cluster.hub();
         CompletableFuture<Void> deployment = CompletableFuture.runAsync(() -> {
             TestMember third = this.cluster.join();
-            await().until(() -> third.bean(LocalHub.class).activeEntities() > 200);
+            await().until(() -> third.bean(LocalHub.class).inspector().activeEntities() > 200);
             this.cluster.leave(third);
         }, (task) -> Thread.ofPlatform().start(task));
         int created = 0;

@@ -84,8 +84,8 @@ class CheckpointClusterTest {
     }
 
     private static ChildRecord awaitAllWritten(TestMember member, String key) {
-        await().untilAsserted(() -> assertThat(member.hub.checkpoints().written()).isPositive()
-            .isEqualTo(member.hub.checkpoints().taken()));
+        await().untilAsserted(() -> assertThat(member.hub.inspector().checkpoints().written()).isPositive()
+            .isEqualTo(member.hub.inspector().checkpoints().taken()));
         return member.template.find(key).orElseThrow();
     }
 
@@ -135,7 +135,7 @@ class CheckpointClusterTest {
         // After its join, a member compares its children with the store, unless maps are
         // merging. That could fence the child before it writes.
         Object maintenance = member.hub;
-        for (String field : List.of("run", "work", "states")) {
+        for (String field : List.of("runs", "current", "work", "states")) {
             maintenance = ReflectionTestUtils.getField(maintenance, field);
         }
         ReflectionTestUtils.setField(maintenance, "merging", (BooleanSupplier) () -> true);
@@ -152,7 +152,7 @@ class CheckpointClusterTest {
         zombie.checkpoint(new Tally.Count(2, null));
         await().until(() -> !zombie.isActive());
         assertThat(counts(member, List.of(key))).containsExactly(1L);
-        assertThat(member.hub.checkpoints().refused()).isPositive();
+        assertThat(member.hub.inspector().checkpoints().refused()).isPositive();
     }
 
     /** This can happen after a partition, when the registry has lost the newer claim. */
@@ -254,7 +254,7 @@ class CheckpointClusterTest {
             child.checkpoint(new Tally.Count(i, null));
         }
         await().until(() -> counts(member, List.of("busy")).equals(List.of(20_000L)));
-        CheckpointCounts counts = member.hub.checkpoints();
+        CheckpointCounts counts = member.hub.inspector().checkpoints();
         assertThat(counts.taken()).isEqualTo(20_000);
         assertThat(counts.written()).isLessThan(20_000).isPositive();
         failAll(member);
@@ -281,9 +281,9 @@ class CheckpointClusterTest {
         member.template.stopAll(others.stream().map((spec) -> spec.key().value()).toList())
             .get(30, TimeUnit.SECONDS)
             .orThrow();
-        assertThat(member.hub.checkpoints().written()).isZero();
+        assertThat(member.hub.inspector().checkpoints().written()).isZero();
         slow.release();
-        await().until(() -> member.hub.checkpoints().written() == 100);
+        await().until(() -> member.hub.inspector().checkpoints().written() == 100);
         await().until(() -> member.workers.running().containsKey(ChildKey.of("waits")));
     }
 

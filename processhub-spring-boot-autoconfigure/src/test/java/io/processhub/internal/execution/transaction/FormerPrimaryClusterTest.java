@@ -250,7 +250,7 @@ class FormerPrimaryClusterTest {
     private static void pause(TestMember member, Duration duration, Runnable beforeResuming)
             throws InterruptedException {
         Object loop = member.bean(LocalHub.class);
-        for (String field : List.of("run", "member", "view", "loop")) {
+        for (String field : List.of("runs", "current", "member", "view", "loop")) {
             loop = Objects.requireNonNull(ReflectionTestUtils.getField(loop, field));
         }
         Consumer<Object> executor = (Consumer<Object>) ReflectionTestUtils.getField(loop, "effects");

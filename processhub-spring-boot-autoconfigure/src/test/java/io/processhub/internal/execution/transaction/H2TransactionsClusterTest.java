@@ -87,8 +87,8 @@ class H2TransactionsClusterTest extends DatabaseContracts {
                 }))));
                 await().until(() -> begun.get() >= (type.equals("serial") ? 1 : replies.size()));
             }
-            long failed = holder.checkpoints().failed();
-            await().until(() -> holder.checkpoints().failed() > failed);
+            long failed = holder.inspector().checkpoints().failed();
+            await().until(() -> holder.inspector().checkpoints().failed() > failed);
             assertThat(begun).hasValue(type.equals("serial") ? 1 : 3);
             assertThat(replies).noneMatch(Future::isDone);
             assertThat(other.call().amounts()).isEmpty();
@@ -124,13 +124,14 @@ class H2TransactionsClusterTest extends DatabaseContracts {
             await().until(() -> executed.get() == 20);
             try (StateWatch _ = this.cluster.hub()
                 .watch(account.id(), Entries.class, (state) -> watched.add(state.orElseThrow().amounts().size()))) {
-                CheckpointCounts before = holder.checkpoints();
-                await().until(() -> holder.checkpoints().failed() > before.failed());
+                CheckpointCounts before = holder.inspector().checkpoints();
+                await().until(() -> holder.inspector().checkpoints().failed() > before.failed());
                 assertThat(watched).isSubsetOf(1);
                 assertThat(receiver.call().amounts()).isEmpty();
                 blocker.commit();
                 await().until(() -> watched.contains(21));
-                assertThat(holder.checkpoints().written() - before.written()).as("writes for 20 calls and one message")
+                assertThat(holder.inspector().checkpoints().written() - before.written())
+                    .as("writes for 20 calls and one message")
                     .isBetween(1L, 5L);
             }
         }

@@ -144,7 +144,7 @@ abstract class QueryContract {
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(account.call()::amounts)
             .matches(ChildCallException::wasNotExecuted);
         assertThat(this.cluster.kit().members())
-            .anyMatch((member) -> String.valueOf(member.bean(LocalHub.class).vitals().failedActivation())
+            .anyMatch((member) -> String.valueOf(member.bean(LocalHub.class).inspector().vitals().failedActivation())
                 .contains(account.id()));
         assertThat(this.hub.entities("durable", Entries.class).list(account.entityId(), null, 1).entities())
             .singleElement()

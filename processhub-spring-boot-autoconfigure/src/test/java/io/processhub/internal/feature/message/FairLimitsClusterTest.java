@@ -195,7 +195,8 @@ class FairLimitsClusterTest {
         }
         next.send(Mailing.message("late", "late"));
         LocalHub local = this.cluster.context(next).getBean(LocalHub.class);
-        await().until(() -> local.messages().limits().status().isEmpty() && local.vitals().messages().due() > 50);
+        await().until(
+                () -> local.messages().limits().status().isEmpty() && local.inspector().vitals().messages().due() > 50);
         assertThat(HubHealthIndicator.detailsOf(local)).containsKey("messagePauses");
         assertThat(between(pausedAt + SECOND, System.nanoTime())).isEmpty();
         Mailing.partner = (_) -> {

@@ -76,7 +76,7 @@ class DelayedPassivationClusterTest {
             ids.subList(0, MAX_ACTIVE).forEach((id) -> note(cluster, id).length());
             note(cluster, ids.getLast()).hold("");
             try {
-                await().until(() -> Notes.holds.size() == 1 && first.activeEntities() <= MAX_ACTIVE);
+                await().until(() -> Notes.holds.size() == 1 && first.inspector().activeEntities() <= MAX_ACTIVE);
                 cluster.members().getFirst().hub().drain();
                 // A move holds back all work at first, so the calls must not wait for
                 // each other.
@@ -88,10 +88,10 @@ class DelayedPassivationClusterTest {
                         .forEach(CompletableFuture::join);
                 }
 
-                await().until(() -> first.activeEntities() <= MAX_ACTIVE);
+                await().until(() -> first.inspector().activeEntities() <= MAX_ACTIVE);
                 await().during(Duration.ofSeconds(1))
                     .atMost(Duration.ofSeconds(10))
-                    .untilAsserted(() -> assertThat(first.activeEntities()).isGreaterThan(MAX_ACTIVE - 10));
+                    .untilAsserted(() -> assertThat(first.inspector().activeEntities()).isGreaterThan(MAX_ACTIVE - 10));
             }
             finally {
                 Notes.holds.values().removeIf((hold) -> hold.complete(true));

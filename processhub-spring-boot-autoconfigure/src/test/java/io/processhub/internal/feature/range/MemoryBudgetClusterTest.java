@@ -59,7 +59,7 @@ class MemoryBudgetClusterTest {
         for (int i = 0; i < 100; i++) {
             note(i).append(SIZE);
             assertThat(note("busy").epoch()).isEqualTo(epoch);
-            assertThat(this.local.activeEntities()).isLessThan(30);
+            assertThat(this.local.inspector().activeEntities()).isLessThan(30);
         }
         assertThat(IntStream.range(0, 100)).allMatch((i) -> note(i).length() == SIZE);
         assertThat(HubHealthIndicator.detailsOf(this.local)).doesNotContainKey("memory");
@@ -74,7 +74,7 @@ class MemoryBudgetClusterTest {
             await().until(() -> Notes.holds.size() == calls.size());
         }
         assertRejected(() -> note("late").append(1), ChildCallException.Reason.OVERLOADED);
-        assertThat(this.local.memory().problem()).doesNotContain("delete states", "database");
+        assertThat(this.local.inspector().memory().problem()).doesNotContain("delete states", "database");
         Notes.holds.values().removeIf((hold) -> hold.complete(true));
         calls.forEach(CompletableFuture::join);
         await().ignoreException(ChildCallException.class).until(() -> note("late").append(1) == 1);
@@ -175,7 +175,7 @@ class MemoryBudgetClusterTest {
         assertThat(note("durable").append(1)).isOne();
         IntStream.range(0, stored.get())
             .forEach((i) -> this.cluster.hub().deleteEntity(Notes.DraftApi.class, "d" + i).join());
-        await().until(() -> this.local.memory().pressure() < 0.1);
+        await().until(() -> this.local.inspector().memory().pressure() < 0.1);
         assertThat(draft(99).append(SIZE)).isEqualTo(SIZE);
     }
 

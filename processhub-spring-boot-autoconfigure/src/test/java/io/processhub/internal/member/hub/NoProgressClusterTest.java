@@ -97,7 +97,8 @@ class NoProgressClusterTest {
         advanceUntil(hub, (health) -> !health.contains("noProgress"));
         // The paused, running and limited messages have waited just as long.
         LocalHub local = this.cluster.context(hub).getBean(LocalHub.class);
-        advanceUntil(hub, (_) -> local.vitals().messages().overdue().isZero() && local.vitals().messages().due() >= 3);
+        advanceUntil(hub, (_) -> local.inspector().vitals().messages().overdue().isZero()
+                && local.inspector().vitals().messages().due() >= 3);
     }
 
     @Tag("long")

@@ -374,7 +374,7 @@ class ScheduleClusterTest {
     /** Wait until writes have failed for longer than the save timeout. */
     private static void awaitFailingWrites(TestMember member) {
         await().during(Duration.ofMillis(1500))
-            .until(() -> member.bean(LocalHub.class).vitals().writes().problem() != null);
+            .until(() -> member.bean(LocalHub.class).inspector().vitals().writes().problem() != null);
     }
 
     @Test
