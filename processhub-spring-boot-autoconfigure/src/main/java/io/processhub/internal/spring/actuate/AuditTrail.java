@@ -4,7 +4,6 @@ import java.security.Principal;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 
 import io.processhub.ErasureSelector;
 import io.processhub.internal.execution.event.CompletedErasure;
@@ -24,54 +23,9 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
 
     private static final String ANONYMOUS = "anonymous";
 
-    /**
-     * The parameters of an operator action, as they were given.
-     *
-     * @param hub the ID of the hub
-     * @param id the ID of the child, if any
-     * @param member the member, if any
-     * @param members the cluster size, if any
-     * @param weight the weight, if any
-     * @param tag the tag that selects children, if any
-     * @param type the child type, if any
-     * @param search the words that select messages, if any
-     * @param limit the limit that selects messages, if any
-     * @param group the group that selects messages, if any
-     * @param duration the duration of a pause, if any
-     * @param prefix the beginning of the erased IDs, if any
-     * @param interrupt whether to interrupt running messages, if specified
-     * @param dryRun whether the action only counts, if specified
-     */
-    public record ActionParameters(String hub, @Nullable String id, @Nullable String member, @Nullable String members,
-            @Nullable String weight, @Nullable String tag, @Nullable String type, @Nullable String search,
-            @Nullable String limit, @Nullable String group, @Nullable String duration, @Nullable String prefix,
-            @Nullable String interrupt, @Nullable String dryRun) {
-
-        private Map<String, @Nullable Object> data() {
-            Map<String, @Nullable Object> data = new LinkedHashMap<>();
-            data.put("hub", this.hub);
-            data.put("id", this.id);
-            data.put("member", this.member);
-            data.put("members", this.members);
-            data.put("weight", this.weight);
-            data.put("tag", this.tag);
-            data.put("type", this.type);
-            data.put("search", this.search);
-            data.put("limit", this.limit);
-            data.put("group", this.group);
-            data.put("duration", this.duration);
-            data.put("prefix", this.prefix);
-            data.put("interrupt", this.interrupt);
-            data.put("dryRun", this.dryRun);
-            data.values().removeIf(Objects::isNull);
-            return data;
-        }
-
-    }
-
-    public void write(SecurityContext context, String operation, ActionParameters deed,
-            WebEndpointResponse<Object> answer) {
-        Map<String, @Nullable Object> data = deed.data();
+    public void write(SecurityContext context, ActionRequest request, WebEndpointResponse<Object> answer) {
+        String operation = request.operation();
+        Map<String, @Nullable Object> data = dataOf(request);
         data.put("status", answer.getStatus());
         if (answer.getBody() instanceof Problem problem) {
             // The reason why a state was rejected can quote that state.
@@ -86,11 +40,25 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
     @EventListener
     public void erased(CompletedErasure erasure) {
         ErasureSelector selector = erasure.selector();
-        Map<String, @Nullable Object> data = new ActionParameters(erasure.hub(), selector.id(), null, null, null, null,
-                selector.type(), null, null, selector.group(), null, selector.prefix(), null, null)
-            .data();
+        Map<String, @Nullable Object> data = dataOf(ActionRequest.of(erasure.hub(), "erase")
+            .with(ActionParameter.ID, selector.id())
+            .with(ActionParameter.TYPE, selector.type())
+            .with(ActionParameter.GROUP, selector.group())
+            .with(ActionParameter.PREFIX, selector.prefix()));
         data.putAll(EntityActions.describe(erasure.result(), false));
         this.publisher.publishEvent(new AuditApplicationEvent("application", type("erase"), data));
+    }
+
+    private static Map<String, @Nullable Object> dataOf(ActionRequest request) {
+        Map<String, @Nullable Object> data = new LinkedHashMap<>();
+        data.put("hub", request.hub());
+        for (ActionParameter parameter : ActionParameter.values()) {
+            String value = request.get(parameter);
+            if (value != null && parameter.isAudited()) {
+                data.put(parameter.key(), value);
+            }
+        }
+        return data;
     }
 
     private static String type(String operation) {

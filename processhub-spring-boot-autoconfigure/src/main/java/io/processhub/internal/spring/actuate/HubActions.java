@@ -17,6 +17,7 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.MemberId;
+import io.processhub.MessageSelector;
 import io.processhub.ProcessHubOperations;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
@@ -31,23 +32,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * Executes an operator action on a hub. The components are the request's parameters.
- *
- * @param id the ID of the child
- * @param member the address or boot ID of the member, or {@code null} for this member
- * @param members the new cluster size
- * @param weight the member's new weight
- * @param force whether the cluster size may exceed the number of visible members
- * @param type the type of the child to start, or of the children to pause, resume or
- * restart
- * @param args the child's arguments as JSON
- * @param tags the child's tags, separated by commas
- * @param tag the tag of the children to pause, resume or restart
- * @param dryRun whether a pause or resume only counts the children that it would change
+ * Executes an operator action on a hub. It implements the actions on children and
+ * members, and passes those on messages and entities to their own classes.
  */
-public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String member, @Nullable String members,
-        @Nullable String weight, @Nullable String force, @Nullable String type, @Nullable String args,
-        @Nullable String tags, @Nullable String tag, @Nullable String dryRun) {
+public final class HubActions {
 
     private static final List<String> KNOWN = List.of("start", "stop", "pause", "resume", "restart", "restart-parked",
             "move", "cordon", "uncordon", "weight", "drain", "pause-moves", "resume-moves", "rebalance",
@@ -55,8 +43,25 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             "discard-dead-letters", "discard-messages", "pause-messages", "resume-messages", "replace-state",
             "delete-entity", "erase");
 
-    public Object act(String operation) {
-        return switch (operation) {
+    private final OperatedHub hub;
+
+    private final ActionRequest request;
+
+    private final SanitizedValues values;
+
+    /**
+     * Prepare an action.
+     * @param values determines which values the operator may search and replace
+     */
+    public HubActions(OperatedHub hub, ActionRequest request, SanitizedValues values) {
+        this.hub = hub;
+        this.request = request;
+        this.values = values;
+    }
+
+    /** Execute the action, and return the body of the response. */
+    public Object act() {
+        return switch (this.request.operation()) {
             case "start" -> start();
             case "stop" -> stop();
             case "pause" -> setPaused(true);
@@ -73,15 +78,49 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             case "rebalance" -> rebalance();
             case "reset-cluster-size" -> resetClusterSize();
             case "trigger" -> trigger();
-            default -> throw RejectedRequestException.unknown("operation", operation, KNOWN);
+            case "retry-message" -> new MessageOperations(this.hub).retry(get(ActionParameter.ID));
+            case "discard-message" ->
+                interruptingMessages().discard(get(ActionParameter.ID), get(ActionParameter.SLOT));
+            case "retry-dead-letters" ->
+                new MessageOperations(this.hub).retryAll(get(ActionParameter.SEARCH), this.values);
+            case "discard-dead-letters" ->
+                new MessageOperations(this.hub).discardAll(get(ActionParameter.SEARCH), this.values);
+            case "discard-messages" -> interruptingMessages().discardPending(get(ActionParameter.TYPE),
+                    get(ActionParameter.LIMIT), get(ActionParameter.GROUP), get(ActionParameter.SEARCH), this.values);
+            case "pause-messages" ->
+                new MessagePauseOperations(this.hub).pause(selectedMessages(), get(ActionParameter.DURATION));
+            case "resume-messages" -> new MessagePauseOperations(this.hub).resume(selectedMessages());
+            case "replace-state" ->
+                entities().replace(get(ActionParameter.REVISION), get(ActionParameter.JSON), this.values);
+            case "delete-entity" -> entities().delete();
+            case "erase" ->
+                entities().erase(get(ActionParameter.PREFIX), get(ActionParameter.GROUP), get(ActionParameter.DRY_RUN));
+            default -> throw RejectedRequestException.unknown("operation", this.request.operation(), KNOWN);
         };
     }
 
+    private @Nullable String get(ActionParameter parameter) {
+        return this.request.get(parameter);
+    }
+
+    private MessageOperations interruptingMessages() {
+        return new MessageOperations(this.hub).interrupting(get(ActionParameter.INTERRUPT));
+    }
+
+    private MessageSelector selectedMessages() {
+        return new MessageSelector(get(ActionParameter.TYPE), get(ActionParameter.LIMIT), get(ActionParameter.GROUP));
+    }
+
+    private EntityActions entities() {
+        return new EntityActions(this.hub, get(ActionParameter.TYPE), get(ActionParameter.ID));
+    }
+
     private Object start() {
+        String args = get(ActionParameter.ARGS);
         ChildKey key = key();
-        ChildSpec spec = ChildSpec.of(key.value(), Query.required("type", this.type, "a child type"),
-                (this.args != null) ? new Json(this.args) : null);
-        for (String name : StringUtils.commaDelimitedListToSet(this.tags)) {
+        ChildSpec spec = ChildSpec.of(key.value(), Query.required("type", get(ActionParameter.TYPE), "a child type"),
+                (args != null) ? new Json(args) : null);
+        for (String name : StringUtils.commaDelimitedListToSet(get(ActionParameter.TAGS))) {
             spec = spec.tag(name.strip());
         }
         StartResult result = await(this.hub.operations().start(spec));
@@ -99,17 +138,19 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
     }
 
     private Object setPaused(boolean paused) {
+        String id = get(ActionParameter.ID);
+        String tag = get(ActionParameter.TAG);
         List<ChildRecord> selected = selected();
         Set<ChildKey> changing = selected.stream()
             .filter((row) -> row.isPaused() != paused && !Pauses.isDeclared(row.spec()))
             .map(ChildRecord::key)
             .collect(Collectors.toSet());
-        if (Query.flag("dryRun", this.dryRun)) {
+        if (Query.flag("dryRun", get(ActionParameter.DRY_RUN))) {
             return Map.of("changed", changing.size());
         }
-        List<ChildKey> keys = (this.id != null) ? List.of(key()) : selected.stream().map(ChildRecord::key).toList();
+        List<ChildKey> keys = (id != null) ? List.of(key()) : selected.stream().map(ChildRecord::key).toList();
         UpdateResult result = await(this.hub.hub().setPaused(keys, paused));
-        if (this.id != null) {
+        if (id != null) {
             result.errors().forEach(this::reject);
         }
         // A selected child that has ended in the meantime needs no pause or resume, and
@@ -124,8 +165,8 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
                             + (paused ? "paused" : "resumed") + ". First error: " + errors.getFirst().message());
         }
         if (result.updated().isEmpty() && result.errors().stream().noneMatch(HubActions::isStillPaused)) {
-            throw RejectedRequestException
-                .notFound("no child has the " + ((this.tag != null) ? "tag '" + this.tag : "type '" + this.type) + "'");
+            throw RejectedRequestException.notFound(
+                    "no child has the " + ((tag != null) ? "tag '" + tag : "type '" + get(ActionParameter.TYPE)) + "'");
         }
         return Map.of("ids", result.ids(), "changed", result.updated().stream().filter(changing::contains).count());
     }
@@ -137,19 +178,22 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
 
     /** Return the children that a pause or resume selects. */
     private List<ChildRecord> selected() {
-        long given = Stream.of(this.id, this.tag, this.type).filter(Objects::nonNull).count();
+        String id = get(ActionParameter.ID);
+        String tag = get(ActionParameter.TAG);
+        String type = get(ActionParameter.TYPE);
+        long given = Stream.of(id, tag, type).filter(Objects::nonNull).count();
         if (given != 1) {
             throw new IllegalArgumentException("id, tag, type: " + given + " are set (expected: exactly one)");
         }
-        if (this.type != null && this.hub.hub().isEntityType(this.type)) {
-            throw RejectedRequestException.conflict("type '" + this.type
+        if (type != null && this.hub.hub().isEntityType(type)) {
+            throw RejectedRequestException.conflict("type '" + type
                     + "' is an entity type, and entities cannot be paused or resumed. Use pause-messages or resume-messages for their messages.");
         }
         ProcessHubOperations operations = this.hub.operations();
-        if (this.id != null) {
-            return operations.find(this.id).stream().toList();
+        if (id != null) {
+            return operations.find(id).stream().toList();
         }
-        return (this.tag != null) ? operations.withTag(this.tag)
+        return (tag != null) ? operations.withTag(tag)
                 : operations.children().stream().filter((row) -> isSelected(row.spec())).toList();
     }
 
@@ -201,13 +245,14 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
     }
 
     private boolean isSelected(ChildSpec spec) {
-        return (this.type == null || this.type.equals(spec.type()))
-                && (this.tag == null || spec.tags().contains(this.tag));
+        String tag = get(ActionParameter.TAG);
+        String type = get(ActionParameter.TYPE);
+        return (type == null || type.equals(spec.type())) && (tag == null || spec.tags().contains(tag));
     }
 
     private Object trigger() {
         List<String> names = ScheduleStatus.names(this.hub.operations());
-        String name = Query.required("id", this.id, "the name of a schedule");
+        String name = Query.required("id", get(ActionParameter.ID), "the name of a schedule");
         if (!names.contains(name)) {
             throw RejectedRequestException
                 .notFound("schedule '" + name + "': not found" + Suggestion.didYouMean(name, names));
@@ -227,7 +272,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         if (this.hub.hub().registry().find(key).isEmpty()) {
             throw EndedChild.notFound(this.hub, key);
         }
-        MemberId target = Query.member("member", (this.member == null) ? "not set" : this.member,
+        MemberId target = Query.member("member", Objects.requireNonNullElse(get(ActionParameter.MEMBER), "not set"),
                 this.hub.hub().members());
         try {
             await(this.hub.operations().move(key.value(), target));
@@ -240,8 +285,9 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
 
     /** Return the member named in the request, or this member by default. */
     private MemberId target() {
-        return (this.member == null) ? this.hub.hub().localMember().id()
-                : Query.member("member", this.member, this.hub.hub().members());
+        String member = get(ActionParameter.MEMBER);
+        return (member == null) ? this.hub.hub().localMember().id()
+                : Query.member("member", member, this.hub.hub().members());
     }
 
     private Object cordon(boolean on) {
@@ -252,7 +298,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
 
     private Object changeWeight() {
         MemberId target = target();
-        double share = Query.number((this.weight == null) ? "not set" : this.weight);
+        double share = Query.number(Objects.requireNonNullElse(get(ActionParameter.WEIGHT), "not set"));
         this.hub.hub().changeWeight(target, share);
         return Map.of("member", target.value(), "weight", share);
     }
@@ -283,7 +329,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
     private Object resetClusterSize() {
         int size = size();
         int seen = this.hub.hub().members().size();
-        if (size > seen && !Boolean.parseBoolean(this.force)) {
+        if (size > seen && !Boolean.parseBoolean(get(ActionParameter.FORCE))) {
             throw new IllegalArgumentException("members: " + size + " is more than the number of visible members ("
                     + seen + "), which may stop children on all members. Set force=true to override this check.");
         }
@@ -292,15 +338,16 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
     }
 
     private ChildKey key() {
-        return ChildKey.of(Query.required("id", this.id, "the ID of a child"));
+        return ChildKey.of(Query.required("id", get(ActionParameter.ID), "the ID of a child"));
     }
 
     private int size() {
         try {
-            return Integer.parseInt(String.valueOf(this.members));
+            return Integer.parseInt(String.valueOf(get(ActionParameter.MEMBERS)));
         }
         catch (NumberFormatException ex) {
-            throw Query.invalid("members", (this.members == null) ? "not set" : this.members, "1 or more", "");
+            throw Query.invalid("members", Objects.requireNonNullElse(get(ActionParameter.MEMBERS), "not set"),
+                    "1 or more", "");
         }
     }
 

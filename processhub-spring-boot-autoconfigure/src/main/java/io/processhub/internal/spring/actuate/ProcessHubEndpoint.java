@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import io.processhub.MessageSelector;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.Access;
@@ -222,30 +221,38 @@ public final class ProcessHubEndpoint {
         if (Dashboard.owns(hub)) {
             return this.dashboard.write(operation);
         }
-        int status = DONE.contains(operation) ? OK : ACCEPTED;
-        WebEndpointResponse<Object> answer = EndpointResponses.of(status, values(context), () -> {
-            OperatedHub named = find(hub);
-            return named.hub().runAsOperator(AuditTrail.name(context), () -> switch (operation) {
-                case "retry-message" -> new MessageOperations(named).retry(id);
-                case "discard-message" -> new MessageOperations(named).interrupting(interrupt).discard(id, slot);
-                case "retry-dead-letters" -> new MessageOperations(named).retryAll(search, values(context));
-                case "discard-dead-letters" -> new MessageOperations(named).discardAll(search, values(context));
-                case "discard-messages" -> new MessageOperations(named).interrupting(interrupt)
-                    .discardPending(type, limit, group, search, values(context));
-                case "pause-messages" ->
-                    new MessagePauseOperations(named).pause(new MessageSelector(type, limit, group), duration);
-                case "resume-messages" ->
-                    new MessagePauseOperations(named).resume(new MessageSelector(type, limit, group));
-                case "replace-state" -> new EntityActions(named, type, id).replace(revision, json, values(context));
-                case "delete-entity" -> new EntityActions(named, type, id).delete();
-                case "erase" -> new EntityActions(named, type, id).erase(prefix, group, dryRun);
-                default -> new HubActions(named, id, member, members, weight, force, type, args, tags, tag, dryRun)
-                    .act(operation);
-            });
+        ActionRequest request = ActionRequest.of(hub, operation)
+            .with(ActionParameter.ID, id)
+            .with(ActionParameter.MEMBER, member)
+            .with(ActionParameter.MEMBERS, members)
+            .with(ActionParameter.WEIGHT, weight)
+            .with(ActionParameter.FORCE, force)
+            .with(ActionParameter.TYPE, type)
+            .with(ActionParameter.ARGS, args)
+            .with(ActionParameter.TAGS, tags)
+            .with(ActionParameter.TAG, tag)
+            .with(ActionParameter.SLOT, slot)
+            .with(ActionParameter.REVISION, revision)
+            .with(ActionParameter.JSON, json)
+            .with(ActionParameter.SEARCH, search)
+            .with(ActionParameter.LIMIT, limit)
+            .with(ActionParameter.GROUP, group)
+            .with(ActionParameter.DURATION, duration)
+            .with(ActionParameter.PREFIX, prefix)
+            .with(ActionParameter.INTERRUPT, interrupt)
+            .with(ActionParameter.DRY_RUN, dryRun);
+        return execute(context, request);
+    }
+
+    private WebEndpointResponse<Object> execute(SecurityContext context, ActionRequest request) {
+        int status = DONE.contains(request.operation()) ? OK : ACCEPTED;
+        WebEndpointResponse<Object> response = EndpointResponses.of(status, values(context), () -> {
+            OperatedHub hub = find(request.hub());
+            return hub.hub()
+                .runAsOperator(AuditTrail.name(context), new HubActions(hub, request, values(context))::act);
         });
-        this.audit.write(context, operation, new AuditTrail.ActionParameters(hub, id, member, members, weight, tag,
-                type, search, limit, group, duration, prefix, interrupt, dryRun), answer);
-        return answer;
+        this.audit.write(context, request, response);
+        return response;
     }
 
     private OperatedHub find(String id) {
