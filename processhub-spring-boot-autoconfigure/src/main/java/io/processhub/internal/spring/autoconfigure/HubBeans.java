@@ -262,9 +262,10 @@ public final class HubBeans {
         }
         String registry = customStore(RegistryStore.class, "");
         String states = customStore(DurableStates.class, "");
-        CustomStores custom = new CustomStores(dependency(registry, RegistryStore.class),
-                dependency(states, DurableStates.class), configuredKeys(), monitor);
-        return new DurableStores(custom, custom, delay, List.of(registry, states), monitor);
+        return new DurableStores(
+                CustomStores.adapt(dependency(registry, RegistryStore.class), configuredKeys(), monitor),
+                CustomStores.adapt(dependency(states, DurableStates.class), monitor), delay, List.of(registry, states),
+                monitor);
     }
 
     /**

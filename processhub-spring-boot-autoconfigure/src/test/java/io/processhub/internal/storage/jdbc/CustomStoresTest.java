@@ -28,7 +28,7 @@ class CustomStoresTest {
 
     private final List<ChildRecord> deleted = new ArrayList<>();
 
-    private final RegistryStore store = new CustomStores(new RegistryStore() {
+    private final RegistryStore store = CustomStores.adapt(new RegistryStore() {
 
         @Override
         public List<ChildRecord> load(int bucket) {
@@ -48,7 +48,7 @@ class CustomStoresTest {
             return Set.of();
         }
 
-    }, null, Set.of(ChildKey.of("configured")), new WriteMonitor(System::nanoTime));
+    }, Set.of(ChildKey.of("configured")), new WriteMonitor(System::nanoTime));
 
     @Test
     void tombstoneOfAConfiguredChildIsRetained() {
