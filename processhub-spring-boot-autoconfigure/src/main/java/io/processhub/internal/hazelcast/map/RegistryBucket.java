@@ -25,10 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegistryBucket extends WireObject<RegistryBucket.Content> {
 
-    /** Compares records and keys, so that a search needs only a key. */
-    private static final Comparator<Object> BY_KEY = Comparator
-        .comparing((Object value) -> (value instanceof ChildRecord row) ? row.key() : (ChildKey) value);
-
+    /** The serialized form, whose records are sorted by key. */
     record Content(List<ChildRecord> rows) {
     }
 
@@ -48,7 +45,8 @@ public final class RegistryBucket extends WireObject<RegistryBucket.Content> {
 
     /** Create a bucket from records that were loaded from the durable store. */
     static RegistryBucket stored(List<ChildRecord> rows) {
-        return new RegistryBucket(rows.stream().sorted(BY_KEY).toList(), BucketChange.NONE, false);
+        return new RegistryBucket(rows.stream().sorted(Comparator.comparing(ChildRecord::key)).toList(),
+                BucketChange.NONE, false);
     }
 
     /**
@@ -67,8 +65,32 @@ public final class RegistryBucket extends WireObject<RegistryBucket.Content> {
     }
 
     @Nullable ChildRecord row(ChildKey key) {
-        int place = Collections.binarySearch(content().rows(), key, BY_KEY);
+        int place = indexOf(key, 0);
         return (place < 0) ? null : content().rows().get(place);
+    }
+
+    /**
+     * Find the index of a key, starting at index {@code first}. The result has the same
+     * meaning as that of {@link Collections#binarySearch(List, Object)}.
+     */
+    private int indexOf(ChildKey key, int first) {
+        List<ChildRecord> rows = content().rows();
+        int low = first;
+        int high = rows.size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int order = rows.get(middle).key().compareTo(key);
+            if (order == 0) {
+                return middle;
+            }
+            if (order < 0) {
+                low = middle + 1;
+            }
+            else {
+                high = middle - 1;
+            }
+        }
+        return -low - 1;
     }
 
     /**
@@ -82,7 +104,7 @@ public final class RegistryBucket extends WireObject<RegistryBucket.Content> {
         List<ChildRecord> result = new ArrayList<>(rows.size() + changes.size());
         int next = 0;
         for (Map.Entry<ChildKey, @Nullable ChildRecord> change : changes.entrySet()) {
-            int place = Collections.binarySearch(rows, change.getKey(), BY_KEY);
+            int place = indexOf(change.getKey(), next);
             ChildRecord after = change.getValue();
             difference.add((place < 0) ? null : rows.get(place), after);
             int end = (place < 0) ? -place - 1 : place;
