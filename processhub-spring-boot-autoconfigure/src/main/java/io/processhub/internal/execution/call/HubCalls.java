@@ -25,7 +25,6 @@ import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.cluster.transport.Cluster;
 import io.processhub.internal.core.protocol.CallMessage;
-import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.execution.mailbox.CallReplies;
 import io.processhub.internal.execution.mailbox.CallResult;
 import io.processhub.internal.execution.mailbox.ChildObserver;
@@ -206,12 +205,10 @@ public final class HubCalls implements ChildClient.Caller {
      * Handle calls that could not be delivered as if the target had returned them, so
      * that they are retried.
      */
-    public void undelivered(Message message) {
-        if (message instanceof CallMessage.Calls calls) {
-            repliesFor(calls.batch()).returned(calls.key(), calls.batch(),
-                    calls.calls().stream().map(CallMessage.Call::number).toList(), null,
-                    "the hub is no longer running on the child's previous member");
-        }
+    public void undelivered(CallMessage.Calls calls) {
+        repliesFor(calls.batch()).returned(calls.key(), calls.batch(),
+                calls.calls().stream().map(CallMessage.Call::number).toList(), null,
+                "the hub is no longer running on the child's previous member");
     }
 
     /** Handle a call message from another member. */

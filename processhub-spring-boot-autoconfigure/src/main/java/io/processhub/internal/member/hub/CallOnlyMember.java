@@ -86,7 +86,9 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Chi
 
     @Override
     public void undelivered(Message message) {
-        this.calling.calls().undelivered(message);
+        if (message instanceof CallMessage.Calls calls) {
+            this.calling.calls().undelivered(calls);
+        }
     }
 
     @Override

@@ -71,7 +71,9 @@ record ClusterEventDispatcher(HubView view, OperatorCommandRouter operatorComman
 
     @Override
     public void undelivered(Message message) {
-        this.calling.calls().undelivered(message);
+        if (message instanceof CallMessage.Calls calls) {
+            this.calling.calls().undelivered(calls);
+        }
     }
 
     @Override

@@ -79,7 +79,7 @@ public final class JdbcStates implements DurableStates {
         Map<ChildKey, StoredState> sorted = new TreeMap<>(states);
         this.writes.execute((session) -> {
             for (List<Map.Entry<ChildKey, StoredState>> part : session.split(sorted.entrySet(),
-                    (entry) -> (entry.getValue().bytes() != null) ? entry.getValue().bytes().length : 0)) {
+                    (entry) -> size(entry.getValue()))) {
                 session.requireUnlocked(this.table, where(part.stream().map(Map.Entry::getKey).toList()));
                 session.update(session.dialect()
                     .replace(columns(this.table),
@@ -87,6 +87,10 @@ public final class JdbcStates implements DurableStates {
             }
             return true;
         });
+    }
+
+    private static int size(StoredState state) {
+        return (state.bytes() != null) ? state.bytes().length : 0;
     }
 
     private List<Object> values(ChildKey key, StoredState state) {
