@@ -17,9 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Properties for member discovery and networking. If the application provides its own
- * Hazelcast instance, only the weight, the labels, the zone and the member name describe
- * this member; the network settings come from that instance.
+ * Properties for member discovery and networking.
  *
  * @param port Port on which this member listens for other members. Unless the join mode
  * is tcp or kubernetes, the first free port of ten consecutive ports is used.
@@ -36,7 +34,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * unlike TLS it does not protect against an attacker on the network.
  * @param backups Number of backup copies of the registry map on other members, in
  * addition to each member's local view.
- * @param join Member discovery.
  * @param heartbeatInterval Interval between a member's heartbeats, in whole seconds.
  * @param heartbeatTimeout Time without a heartbeat after which a member is considered
  * lost, in whole seconds. Values below 4s also remove members that have only paused.
@@ -47,8 +44,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * losing its children, from 2s to 1m. Defaults to 10s. The defaults of heartbeat-timeout,
  * processhub.save-timeout, processhub.durability.time-limit and the preset's lone-outage
  * follow from it.
- * @param weight Share of the children that this member runs, relative to the other
- * members.
+ * @param weight Share of the children that this member runs, relative to the others.
  * @param labels Labels that this member publishes to the other members.
  * @param memberName Stable name that identifies this member when it rejoins with a
  * different address, such as its pod name in a StatefulSet. Two members must never use
@@ -56,7 +52,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param zone Availability zone or other failure domain of this member. If all members
  * have a zone, backups and the replicas of a child are placed in different zones. Also
  * sets the label "zone". Not set by default.
- * @param ssl Mutual TLS between members.
  * @param callOnly Whether this member only calls, sends messages to and watches the
  * children of other members. It then runs no children, stores no data, has no vote, and
  * does not keep the JVM alive.

@@ -33,7 +33,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.util.unit.DataSize;
 
 /**
- * Configuration properties of a hub.
+ * Configuration properties of a hub. The nested records describe their own groups.
  *
  * @param enabled Whether to run a hub in this application.
  * @param preset Set of defaults for the other properties. With database, instances that
@@ -42,18 +42,10 @@ import org.springframework.util.unit.DataSize;
  * names a database that is not embedded, or a container provides it, unless
  * processhub.durability.store is set.
  * @param hubId ID of the hub. Members with the same hub ID share their children.
- * @param distribution Selection of the member that owns a child.
- * @param redundancy Number of replicas of each child.
- * @param migration Moving children between members.
- * @param synchronization Propagation of registry changes to other members.
- * @param partitionTolerance Behavior during a network partition.
  * @param leaseDuration Time for which a member may keep running children after a quorum
  * last renewed its lease. Under the database strategy, the voters confirm 1.4 times as
  * long, and up to four times for a member that is repeatedly late, at most 4s. While it
  * differs between members, the shortest applies.
- * @param takeover Takeover of the children of a lost member.
- * @param restart Restarting children that end without being stopped.
- * @param durability Persistence of children across a restart of all members.
  * @param maxStateSize Maximum size of a child's serialized state in a handover or
  * checkpoint.
  * @param maxStateMemory Heap that active entities and states in memory may occupy on one
@@ -70,15 +62,10 @@ import org.springframework.util.unit.DataSize;
  * the size of any connection pool that alarms share with calls.
  * @param maxMessageSize Maximum size of the JSON for a child's arguments, a call's
  * arguments, or a call's reply.
- * @param calls Queuing and execution of calls to children.
- * @param messages Limits of stored messages.
- * @param virtualThreads Tuning of the JVM's virtual thread scheduler.
  * @param startupTimeout Maximum time that children wait for the application's runners to
  * complete.
  * @param shutdownTimeout Maximum time to wait for children to finish their running work
  * and move when the application shuts down.
- * @param cluster Member discovery and networking.
- * @param sources Polling of ChildSource beans.
  * @param children Children to start with the hub, unless they already exist.
  */
 @ConfigurationProperties("processhub")
