@@ -21,8 +21,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Dispatches the registry map's responses to the components that are waiting for them.
  */
-record MapResponseHandler(LocalMember member, Registry registry, StartRequestHandler startHandler,
-        List<RecordRequests<?>> requests, Duration retryDelay) {
+final class MapResponseHandler {
+
+    private final LocalMember member;
+
+    private final Registry registry;
+
+    private final StartRequestHandler startHandler;
+
+    private final List<RecordRequests<?>> requests;
+
+    private final Duration retryDelay;
+
+    MapResponseHandler(LocalMember member, Registry registry, StartRequestHandler startHandler,
+            List<RecordRequests<?>> requests, Duration retryDelay) {
+        this.member = member;
+        this.registry = registry;
+        this.startHandler = startHandler;
+        this.requests = requests;
+        this.retryDelay = retryDelay;
+    }
 
     void onResponse(CoordinatorInput.MapResponse answer) {
         if (!this.registry.freshReads().ended(answer.call(), answer.records())) {

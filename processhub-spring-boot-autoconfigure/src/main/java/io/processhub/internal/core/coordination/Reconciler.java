@@ -24,11 +24,40 @@ import io.processhub.internal.core.takeover.ClaimReconciler;
  * This class takes the queued children in rounds, while the quorum permits decisions. It
  * passes each child to {@link RequestReconciler} first, and then to
  * {@link ClaimReconciler}.
- *
- * @param postponed the children to check when this member may make decisions again
  */
-record Reconciler(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum,
-        RequestReconciler requests, ClaimReconciler localClaims, Quarantine quarantine, WorkQueue postponed) {
+final class Reconciler {
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final Registry registry;
+
+    private final QuorumProtocol quorum;
+
+    private final RequestReconciler requests;
+
+    private final ClaimReconciler localClaims;
+
+    private final Quarantine quarantine;
+
+    private final WorkQueue postponed;
+
+    /**
+     * Create an instance.
+     * @param postponed the children to check when this member may make decisions again
+     */
+    Reconciler(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum,
+            RequestReconciler requests, ClaimReconciler localClaims, Quarantine quarantine, WorkQueue postponed) {
+        this.member = member;
+        this.children = children;
+        this.registry = registry;
+        this.quorum = quorum;
+        this.requests = requests;
+        this.localClaims = localClaims;
+        this.quarantine = quarantine;
+        this.postponed = postponed;
+    }
 
     /**
      * Reconcile at most one batch of queued children and send the resulting commands.

@@ -72,7 +72,20 @@ public final class Arrivals {
 
     }
 
-    private record PrepareResponse(List<ChildKey> ready, Map<ChildKey, String> failures) {
+    private static final class PrepareResponse {
+
+        private final List<ChildKey> ready = new ArrayList<>();
+
+        private final Map<ChildKey, String> failures = new LinkedHashMap<>();
+
+        List<ChildKey> ready() {
+            return this.ready;
+        }
+
+        Map<ChildKey, String> failures() {
+            return this.failures;
+        }
+
     }
 
     public void receive(Message.PrepareChildren prepare) {
@@ -130,8 +143,7 @@ public final class Arrivals {
     }
 
     private PrepareResponse responseTo(String node) {
-        return this.responses.computeIfAbsent(node,
-                (to) -> new PrepareResponse(new ArrayList<>(), new LinkedHashMap<>()));
+        return this.responses.computeIfAbsent(node, (to) -> new PrepareResponse());
     }
 
     public void prepared(CoordinatorInput.ChildPrepared prepared) {

@@ -29,7 +29,26 @@ import org.jspecify.annotations.Nullable;
  * the active replica needs a grant if only one replica may be active. Its claim is then
  * called <em>fenced</em>. All other replicas need only their member's lease.
  */
-public record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies, LeaseTimes times) {
+public final class Roles {
+
+    private final LocalMember member;
+
+    private final QuorumProtocol quorum;
+
+    private final StrategyCalls strategies;
+
+    private final LeaseTimes times;
+
+    public Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies, LeaseTimes times) {
+        this.member = member;
+        this.quorum = quorum;
+        this.strategies = strategies;
+        this.times = times;
+    }
+
+    public StrategyCalls strategies() {
+        return this.strategies;
+    }
 
     public boolean isFenced(ChildKey key, Role role) {
         return this.quorum.voting().isRequired() && role == Role.ACTIVE && this.strategies.hasOneActive(key);

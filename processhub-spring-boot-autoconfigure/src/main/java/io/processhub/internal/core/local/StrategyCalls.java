@@ -34,15 +34,40 @@ import org.jspecify.annotations.Nullable;
  * call goes through a {@link StrategyGuard}, and invalid results are corrected. If a
  * strategy fails, durations fall back to the retry delay unless noted otherwise.
  */
-public record StrategyCalls(LocalMember member, RegistryView view, Scoreboard scoreboard, EffectiveSettings settings,
-        MigrationStrategy migration, Duration retryDelay, StrategyCache cache, StrategyGuard distributionGuard,
-        StrategyGuard redundancyGuard, StrategyGuard migrationGuard) {
+public final class StrategyCalls {
+
+    private final LocalMember member;
+
+    private final RegistryView view;
+
+    private final Scoreboard scoreboard;
+
+    private final EffectiveSettings settings;
+
+    private final MigrationStrategy migration;
+
+    private final Duration retryDelay;
+
+    private final StrategyCache cache;
+
+    private final StrategyGuard distributionGuard;
+
+    private final StrategyGuard redundancyGuard;
+
+    private final StrategyGuard migrationGuard;
 
     public StrategyCalls(LocalMember member, RegistryView view, Scoreboard scoreboard, EffectiveSettings settings,
             MigrationStrategy migration, Duration retryDelay) {
-        this(member, view, scoreboard, settings, migration, retryDelay, new StrategyCache(member, view),
-                new StrategyGuard("distribution", member.outbox()), new StrategyGuard("redundancy", member.outbox()),
-                new StrategyGuard("migration", member.outbox()));
+        this.member = member;
+        this.view = view;
+        this.scoreboard = scoreboard;
+        this.settings = settings;
+        this.migration = migration;
+        this.retryDelay = retryDelay;
+        this.cache = new StrategyCache(member, view);
+        this.distributionGuard = new StrategyGuard("distribution", member.outbox());
+        this.redundancyGuard = new StrategyGuard("redundancy", member.outbox());
+        this.migrationGuard = new StrategyGuard("migration", member.outbox());
     }
 
     /** Return the number of replicas of a child. */
@@ -201,8 +226,35 @@ public record StrategyCalls(LocalMember member, RegistryView view, Scoreboard sc
     }
 
     /** The current placement of children, as exposed to the distribution strategy. */
-    private record Placements(List<Member> members, int copies, RegistryView view, Scoreboard scoreboard,
-            StrategyCache cache) implements CachingContext {
+    private static final class Placements implements CachingContext {
+
+        private final List<Member> members;
+
+        private final int copies;
+
+        private final RegistryView view;
+
+        private final Scoreboard scoreboard;
+
+        private final StrategyCache cache;
+
+        Placements(List<Member> members, int copies, RegistryView view, Scoreboard scoreboard, StrategyCache cache) {
+            this.members = members;
+            this.copies = copies;
+            this.view = view;
+            this.scoreboard = scoreboard;
+            this.cache = cache;
+        }
+
+        @Override
+        public List<Member> members() {
+            return this.members;
+        }
+
+        @Override
+        public int copies() {
+            return this.copies;
+        }
 
         @Override
         public Object cached(Object key, Supplier<Object> computation) {

@@ -35,7 +35,20 @@ public final class Outbox {
     private record Caller(String node, long request) {
     }
 
-    private record StartOutcomes(Map<ChildKey, Claim> started, List<ChildError> errors) {
+    private static final class StartOutcomes {
+
+        private final Map<ChildKey, Claim> started = new LinkedHashMap<>();
+
+        private final List<ChildError> errors = new ArrayList<>();
+
+        Map<ChildKey, Claim> started() {
+            return this.started;
+        }
+
+        List<ChildError> errors() {
+            return this.errors;
+        }
+
     }
 
     public void add(Effect effect) {
@@ -56,8 +69,7 @@ public final class Outbox {
     }
 
     private StartOutcomes responseFor(String node, long request) {
-        return this.responses.computeIfAbsent(new Caller(node, request),
-                (caller) -> new StartOutcomes(new LinkedHashMap<>(), new ArrayList<>()));
+        return this.responses.computeIfAbsent(new Caller(node, request), (caller) -> new StartOutcomes());
     }
 
     /**

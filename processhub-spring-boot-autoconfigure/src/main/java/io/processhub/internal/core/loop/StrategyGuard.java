@@ -11,11 +11,22 @@ import org.jspecify.annotations.Nullable;
  * Calls a strategy that may be application code. If the strategy throws an exception or
  * returns {@code null}, the failure is reported and affects only the operation that needs
  * the result.
- *
- * @param kind the kind of strategy, such as {@code distribution}
- * @param failures receives the failures
  */
-public record StrategyGuard(String kind, Consumer<Effect.LogFailure> failures) {
+public final class StrategyGuard {
+
+    private final String kind;
+
+    private final Consumer<Effect.LogFailure> failures;
+
+    /**
+     * Create an instance.
+     * @param kind the kind of strategy, such as {@code distribution}
+     * @param failures receives the failures
+     */
+    public StrategyGuard(String kind, Consumer<Effect.LogFailure> failures) {
+        this.kind = kind;
+        this.failures = failures;
+    }
 
     /**
      * Create a guard for use on the hub's event loop. It adds failures to the outbox,

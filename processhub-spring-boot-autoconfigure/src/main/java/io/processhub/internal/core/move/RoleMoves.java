@@ -26,11 +26,29 @@ import org.jspecify.annotations.Nullable;
  * protections of any other. Only then is the standby promoted, and a new instance starts
  * here as its standby.
  */
-public record RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migration migration,
-        MoveRequests moveRequests) {
+public final class RoleMoves {
 
     /** How long a standby must have run without a failure before it receives the role. */
     private static final Duration SETTLING_TIME = Duration.ofSeconds(10);
+
+    private final LocalMember member;
+
+    private final Roles roles;
+
+    private final Promotions promotions;
+
+    private final Migration migration;
+
+    private final MoveRequests moveRequests;
+
+    public RoleMoves(LocalMember member, Roles roles, Promotions promotions, Migration migration,
+            MoveRequests moveRequests) {
+        this.member = member;
+        this.roles = roles;
+        this.promotions = promotions;
+        this.migration = migration;
+        this.moveRequests = moveRequests;
+    }
 
     /**
      * Take the next step for a child that stays on this member.

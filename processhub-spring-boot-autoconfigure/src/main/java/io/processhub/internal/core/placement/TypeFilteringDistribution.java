@@ -26,7 +26,25 @@ import io.processhub.internal.core.distribution.ReplicaNumbers;
 public record TypeFilteringDistribution(DistributionStrategy strategy) implements DelegatingDistribution {
 
     /** A set of members and the children that exactly those members can run. */
-    private record Group(List<Member> members, List<ChildSpec> specs) {
+    private static final class Group {
+
+        private final List<Member> members;
+
+        private final List<ChildSpec> specs;
+
+        Group(List<Member> members, List<ChildSpec> specs) {
+            this.members = members;
+            this.specs = specs;
+        }
+
+        List<Member> members() {
+            return this.members;
+        }
+
+        List<ChildSpec> specs() {
+            return this.specs;
+        }
+
     }
 
     private static List<Group> groups(Collection<ChildSpec> specs, List<Member> members) {

@@ -22,10 +22,25 @@ import io.processhub.internal.core.restart.WorkStatus;
  * Offers children to an unproven member, and moves those that it requests. It keeps no
  * state, because the borrower repeats its request (see {@link Probation}).
  */
-public record Lender(LocalMember member, LocalChildren children, StrategyCalls strategies, MoveRequests moves) {
+public final class Lender {
 
     /** How many children of each type are offered, so that the borrower has a choice. */
     private static final int OFFERS = 12;
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final StrategyCalls strategies;
+
+    private final MoveRequests moves;
+
+    public Lender(LocalMember member, LocalChildren children, StrategyCalls strategies, MoveRequests moves) {
+        this.member = member;
+        this.children = children;
+        this.strategies = strategies;
+        this.moves = moves;
+    }
 
     public void receive(Message.LoanRequest request) {
         Member borrower = this.member.membership().findUp(request.borrower());

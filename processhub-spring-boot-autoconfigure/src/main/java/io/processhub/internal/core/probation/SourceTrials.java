@@ -16,7 +16,16 @@ import io.processhub.internal.core.status.SourceStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the sources of an unproven member with those of the proven members. */
-record SourceTrials(LocalMember member, RegistryView view) {
+final class SourceTrials {
+
+    private final LocalMember member;
+
+    private final RegistryView view;
+
+    SourceTrials(LocalMember member, RegistryView view) {
+        this.member = member;
+        this.view = view;
+    }
 
     /**
      * Return why sources keep this member unready, by name.

@@ -87,8 +87,56 @@ public final class Lease {
      * A lease request that was sent to all voters, and the votes received so far. The
      * confirmers are the voters whose votes are not provisional.
      */
-    private record Round(Instant sentAt, long version, Term term, Map<String, Duration> votes,
-            Map<ChildKey, Integer> contested, Set<MemberId> confirmers, List<Duration> extensions) {
+    private static final class Round {
+
+        private final Instant sentAt;
+
+        private final long version;
+
+        private final Term term;
+
+        private final Map<String, Duration> votes = new HashMap<>();
+
+        private final Map<ChildKey, Integer> contested = new HashMap<>();
+
+        private final Set<MemberId> confirmers = new HashSet<>();
+
+        private final List<Duration> extensions = new ArrayList<>();
+
+        Round(Instant sentAt, long version, Term term) {
+            this.sentAt = sentAt;
+            this.version = version;
+            this.term = term;
+        }
+
+        Instant sentAt() {
+            return this.sentAt;
+        }
+
+        long version() {
+            return this.version;
+        }
+
+        Term term() {
+            return this.term;
+        }
+
+        Map<String, Duration> votes() {
+            return this.votes;
+        }
+
+        Map<ChildKey, Integer> contested() {
+            return this.contested;
+        }
+
+        Set<MemberId> confirmers() {
+            return this.confirmers;
+        }
+
+        List<Duration> extensions() {
+            return this.extensions;
+        }
+
     }
 
     /** Return whether all connected voters have voted under the given voter set. */
@@ -352,8 +400,7 @@ public final class Lease {
         this.rounds.values().removeIf(this::isLate);
         if (voterSet != null) {
             long sequence = this.member.nextSequence();
-            Round round = new Round(this.member.now(), this.holdings.version(), voterSet.term(), new HashMap<>(),
-                    new HashMap<>(), new HashSet<>(), new ArrayList<>());
+            Round round = new Round(this.member.now(), this.holdings.version(), voterSet.term());
             this.voting.waived().forEach((voter) -> round.votes().put(voter, LeaseTimes.MAX_DURATION));
             this.rounds.put(sequence, round);
             this.requestedAt = this.member.now();

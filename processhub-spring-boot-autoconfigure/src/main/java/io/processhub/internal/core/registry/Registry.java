@@ -1,7 +1,6 @@
 package io.processhub.internal.core.registry;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
@@ -17,8 +16,23 @@ import io.processhub.internal.core.quorum.QuorumProtocol;
  * Groups the components that hold this member's view of the registry, change the registry
  * map, and synchronize the view with other members.
  */
-public record Registry(RegistryView view, RegistryUpdates updates, MapCalls calls, FreshReads freshReads,
-        TombstoneRetention retention, FirstSync firstSync, Synchronizer synchronizer, RegistryBroadcaster broadcaster) {
+public final class Registry {
+
+    private final RegistryView view;
+
+    private final RegistryUpdates updates;
+
+    private final MapCalls calls;
+
+    private final FreshReads freshReads;
+
+    private final TombstoneRetention retention;
+
+    private final FirstSync firstSync;
+
+    private final Synchronizer synchronizer;
+
+    private final RegistryBroadcaster broadcaster;
 
     /**
      * Create the registry components of a newly started member.
@@ -33,13 +47,45 @@ public record Registry(RegistryView view, RegistryUpdates updates, MapCalls call
         SynchronizationCalls strategy = new SynchronizationCalls(synchronization,
                 new StrategyGuard("synchronization", member.outbox()), retryDelay);
         RegistryUpdates updates = new RegistryUpdates(member, view, wanted, new MigrationLogger(member),
-                new HashMap<>(), new StoppedStarts(quorum.voting()::isRequired));
+                new StoppedStarts(quorum.voting()::isRequired));
         MapCalls calls = new MapCalls(member, updates, quorum);
         TombstoneRetention retention = new TombstoneRetention(member, view, tombstoneRetention);
-        this(view, updates, calls, new FreshReads(member, updates), retention,
-                new FirstSync(member, view, strategy, retryDelay),
-                new Synchronizer(member, updates, calls, retention, strategy, quorum, retryDelay),
-                new RegistryBroadcaster(member, view, strategy));
+        this.view = view;
+        this.updates = updates;
+        this.calls = calls;
+        this.freshReads = new FreshReads(member, updates);
+        this.retention = retention;
+        this.firstSync = new FirstSync(member, view, strategy, retryDelay);
+        this.synchronizer = new Synchronizer(member, updates, calls, retention, strategy, quorum, retryDelay);
+        this.broadcaster = new RegistryBroadcaster(member, view, strategy);
+    }
+
+    public RegistryView view() {
+        return this.view;
+    }
+
+    public MapCalls calls() {
+        return this.calls;
+    }
+
+    public FreshReads freshReads() {
+        return this.freshReads;
+    }
+
+    public TombstoneRetention retention() {
+        return this.retention;
+    }
+
+    public FirstSync firstSync() {
+        return this.firstSync;
+    }
+
+    public Synchronizer synchronizer() {
+        return this.synchronizer;
+    }
+
+    public RegistryBroadcaster broadcaster() {
+        return this.broadcaster;
     }
 
     /**

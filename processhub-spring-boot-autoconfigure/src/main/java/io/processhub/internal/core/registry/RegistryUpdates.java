@@ -1,5 +1,6 @@
 package io.processhub.internal.core.registry;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -15,16 +16,50 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies records to this member's view and publishes the resulting events.
- *
- * @param member the local member
- * @param view the local view
- * @param wanted tests whether an event type has a subscriber
- * @param migrationLogger logs the children that move to this member
- * @param lastActive for each child without an active claim, the last record that had one
- * @param stoppedStarts remembers the stops that the view no longer shows
  */
-record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? extends ProcessHubEvent>> wanted,
-        MigrationLogger migrationLogger, Map<ChildKey, ChildRecord> lastActive, StoppedStarts stoppedStarts) {
+final class RegistryUpdates {
+
+    private final LocalMember member;
+
+    private final RegistryView view;
+
+    private final Predicate<Class<? extends ProcessHubEvent>> wanted;
+
+    private final MigrationLogger migrationLogger;
+
+    /** For each child without an active claim, the last record that had one. */
+    private final Map<ChildKey, ChildRecord> lastActive = new HashMap<>();
+
+    private final StoppedStarts stoppedStarts;
+
+    /**
+     * Create an instance.
+     * @param member the local member
+     * @param view the local view
+     * @param wanted tests whether an event type has a subscriber
+     * @param migrationLogger logs the children that move to this member
+     * @param stoppedStarts remembers the stops that the view no longer shows
+     */
+    RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? extends ProcessHubEvent>> wanted,
+            MigrationLogger migrationLogger, StoppedStarts stoppedStarts) {
+        this.member = member;
+        this.view = view;
+        this.wanted = wanted;
+        this.migrationLogger = migrationLogger;
+        this.stoppedStarts = stoppedStarts;
+    }
+
+    RegistryView view() {
+        return this.view;
+    }
+
+    MigrationLogger migrationLogger() {
+        return this.migrationLogger;
+    }
+
+    StoppedStarts stoppedStarts() {
+        return this.stoppedStarts;
+    }
 
     /**
      * Store a record in this member's copy of the registry if it is newer than the stored

@@ -10,12 +10,26 @@ import io.processhub.internal.core.loop.StrategyGuard;
 /**
  * Calls the synchronization strategy, which may be application code, and falls back to
  * defaults if it fails.
- *
- * @param strategy the strategy that propagates changes to other members
- * @param guard reports the exceptions that the strategy throws
- * @param retryDelay the interval to use if the strategy fails to return one
  */
-public record SynchronizationCalls(SynchronizationStrategy strategy, StrategyGuard guard, Duration retryDelay) {
+public final class SynchronizationCalls {
+
+    private final SynchronizationStrategy strategy;
+
+    private final StrategyGuard guard;
+
+    private final Duration retryDelay;
+
+    /**
+     * Create an instance.
+     * @param strategy the strategy that propagates changes to other members
+     * @param guard reports the exceptions that the strategy throws
+     * @param retryDelay the interval to use if the strategy fails to return one
+     */
+    public SynchronizationCalls(SynchronizationStrategy strategy, StrategyGuard guard, Duration retryDelay) {
+        this.strategy = strategy;
+        this.guard = guard;
+        this.retryDelay = retryDelay;
+    }
 
     /** Return the members that receive changes, or all members if the strategy fails. */
     public List<Member> recipients(List<Member> others, long seed) {

@@ -12,9 +12,47 @@ import org.jspecify.annotations.Nullable;
  * Advances the unfinished requests to move, stop, start, update or pause a child, in the
  * order of their precedence.
  */
-public record RequestReconciler(LocalMember member, Registry registry, MoveRequests moves, StopRequests stops,
-        LateStarts lateStarts, StartRequests starts, StartRequestHandler startHandler, UpdateRequests updates,
-        PauseRequests pauses) {
+public final class RequestReconciler {
+
+    private final LocalMember member;
+
+    private final Registry registry;
+
+    private final MoveRequests moves;
+
+    private final StopRequests stops;
+
+    private final LateStarts lateStarts;
+
+    private final StartRequests starts;
+
+    private final StartRequestHandler startHandler;
+
+    private final UpdateRequests updates;
+
+    private final PauseRequests pauses;
+
+    public RequestReconciler(LocalMember member, Registry registry, MoveRequests moves, StopRequests stops,
+            LateStarts lateStarts, StartRequests starts, StartRequestHandler startHandler, UpdateRequests updates,
+            PauseRequests pauses) {
+        this.member = member;
+        this.registry = registry;
+        this.moves = moves;
+        this.stops = stops;
+        this.lateStarts = lateStarts;
+        this.starts = starts;
+        this.startHandler = startHandler;
+        this.updates = updates;
+        this.pauses = pauses;
+    }
+
+    public StartRequests starts() {
+        return this.starts;
+    }
+
+    public StartRequestHandler startHandler() {
+        return this.startHandler;
+    }
 
     /**
      * Advance a child's requests, and return whether all other decisions about it have to

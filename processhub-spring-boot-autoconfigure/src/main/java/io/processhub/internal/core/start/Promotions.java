@@ -23,8 +23,35 @@ import org.jspecify.annotations.Nullable;
  * Promotes a standby when the active replica is lost or must leave, or when
  * {@code RoleMoves} decides so. Also notifies running children when their claim changes.
  */
-public record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Roles roles, Quarantine quarantine,
-        StartLimits limits, Arrivals arrivals, Restarts restarts) {
+public final class Promotions {
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final MapCalls calls;
+
+    private final Roles roles;
+
+    private final Quarantine quarantine;
+
+    private final StartLimits limits;
+
+    private final Arrivals arrivals;
+
+    private final Restarts restarts;
+
+    public Promotions(LocalMember member, LocalChildren children, MapCalls calls, Roles roles, Quarantine quarantine,
+            StartLimits limits, Arrivals arrivals, Restarts restarts) {
+        this.member = member;
+        this.children = children;
+        this.calls = calls;
+        this.roles = roles;
+        this.quarantine = quarantine;
+        this.limits = limits;
+        this.arrivals = arrivals;
+        this.restarts = restarts;
+    }
 
     /**
      * Return whether a replicated child lacks a working active replica, has lost one of

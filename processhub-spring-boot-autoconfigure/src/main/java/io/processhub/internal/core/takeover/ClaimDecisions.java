@@ -29,16 +29,70 @@ import io.processhub.internal.core.start.Restarts;
  * Decides whether to take, transfer or free the claims on a child, based on its owners
  * (the members that the distribution strategy selects). Children are queued and decided
  * in batches, with one strategy call per batch.
- *
- * @param freeClaimDelay the time allowed for the new owners to announce a takeover from a
- * departed member. After that, the oldest member removes the departed member's claim.
- * @param undecided the records that are queued for the next {@link #round()}
- * @param underReplicated the further checks of children that lack replicas
  */
-public record ClaimDecisions(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies,
-        Roles roles, Claims claims, Promotions promotions, RoleMoves roleMoves, Migration migration,
-        MoveRequests moveRequests, RestoredChildren restored, Restarts restarts, Duration retryDelay,
-        Duration freeClaimDelay, RecordBatch undecided, Rechecks underReplicated) {
+public final class ClaimDecisions {
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final MapCalls calls;
+
+    private final StrategyCalls strategies;
+
+    private final Roles roles;
+
+    private final Claims claims;
+
+    private final Promotions promotions;
+
+    private final RoleMoves roleMoves;
+
+    private final Migration migration;
+
+    private final MoveRequests moveRequests;
+
+    private final RestoredChildren restored;
+
+    private final Restarts restarts;
+
+    private final Duration retryDelay;
+
+    private final Duration freeClaimDelay;
+
+    private final RecordBatch undecided;
+
+    private final Rechecks underReplicated;
+
+    /**
+     * Create an instance.
+     * @param freeClaimDelay the time allowed for the new owners to announce a takeover
+     * from a departed member. After that, the oldest member removes the departed member's
+     * claim.
+     * @param undecided the records that are queued for the next {@link #round()}
+     * @param underReplicated the further checks of children that lack replicas
+     */
+    public ClaimDecisions(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies,
+            Roles roles, Claims claims, Promotions promotions, RoleMoves roleMoves, Migration migration,
+            MoveRequests moveRequests, RestoredChildren restored, Restarts restarts, Duration retryDelay,
+            Duration freeClaimDelay, RecordBatch undecided, Rechecks underReplicated) {
+        this.member = member;
+        this.children = children;
+        this.calls = calls;
+        this.strategies = strategies;
+        this.roles = roles;
+        this.claims = claims;
+        this.promotions = promotions;
+        this.roleMoves = roleMoves;
+        this.migration = migration;
+        this.moveRequests = moveRequests;
+        this.restored = restored;
+        this.restarts = restarts;
+        this.retryDelay = retryDelay;
+        this.freeClaimDelay = freeClaimDelay;
+        this.undecided = undecided;
+        this.underReplicated = underReplicated;
+    }
 
     /** Queue a record for the next {@link #round()}. */
     void add(ChildRecord row) {

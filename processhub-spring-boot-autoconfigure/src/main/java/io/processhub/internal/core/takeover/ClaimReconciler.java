@@ -24,9 +24,55 @@ import org.jspecify.annotations.Nullable;
  * reports that instance. Children whose placement may have to change are queued for
  * {@link ClaimDecisions}.
  */
-public record ClaimReconciler(LocalMember member, LocalChildren children, MapCalls calls, QuorumProtocol quorum,
-        Roles roles, Restarts restarts, MoveRequests moveRequests, Migration migration, Claims claims,
-        Promotions promotions, FailedChildRelocator relocator, ClaimDecisions decisions, PausedChildren paused) {
+public final class ClaimReconciler {
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final MapCalls calls;
+
+    private final QuorumProtocol quorum;
+
+    private final Roles roles;
+
+    private final Restarts restarts;
+
+    private final MoveRequests moveRequests;
+
+    private final Migration migration;
+
+    private final Claims claims;
+
+    private final Promotions promotions;
+
+    private final FailedChildRelocator relocator;
+
+    private final ClaimDecisions decisions;
+
+    private final PausedChildren paused;
+
+    public ClaimReconciler(LocalMember member, LocalChildren children, MapCalls calls, QuorumProtocol quorum,
+            Roles roles, Restarts restarts, MoveRequests moveRequests, Migration migration, Claims claims,
+            Promotions promotions, FailedChildRelocator relocator, ClaimDecisions decisions, PausedChildren paused) {
+        this.member = member;
+        this.children = children;
+        this.calls = calls;
+        this.quorum = quorum;
+        this.roles = roles;
+        this.restarts = restarts;
+        this.moveRequests = moveRequests;
+        this.migration = migration;
+        this.claims = claims;
+        this.promotions = promotions;
+        this.relocator = relocator;
+        this.decisions = decisions;
+        this.paused = paused;
+    }
+
+    public Migration migration() {
+        return this.migration;
+    }
 
     public void reconcile(ChildKey key, @Nullable ChildRecord row) {
         if (row == null) {

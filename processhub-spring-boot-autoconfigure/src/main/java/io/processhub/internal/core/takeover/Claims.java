@@ -21,8 +21,35 @@ import io.processhub.internal.core.start.Quarantine;
 import org.jspecify.annotations.Nullable;
 
 /** Issues the registry commands that take, transfer, release and renew claims. */
-public record Claims(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
-        Promotions promotions, Quarantine quarantine, CrashHistory crashes) {
+public final class Claims {
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final MapCalls calls;
+
+    private final StrategyCalls strategies;
+
+    private final Roles roles;
+
+    private final Promotions promotions;
+
+    private final Quarantine quarantine;
+
+    private final CrashHistory crashes;
+
+    public Claims(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
+            Promotions promotions, Quarantine quarantine, CrashHistory crashes) {
+        this.member = member;
+        this.children = children;
+        this.calls = calls;
+        this.strategies = strategies;
+        this.roles = roles;
+        this.promotions = promotions;
+        this.quarantine = quarantine;
+        this.crashes = crashes;
+    }
 
     /** Request a claim for this member, replacing the claims of departed members. */
     void take(ChildRecord row, Role role) {

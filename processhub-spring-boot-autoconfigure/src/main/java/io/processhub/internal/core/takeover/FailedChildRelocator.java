@@ -33,12 +33,47 @@ import io.processhub.internal.core.settings.EffectiveSettings;
  * one. It is pinned to that member, so that a child that cannot run anywhere does not
  * keep moving. If a standby is promoted instead, its role is pinned. {@link Relocations}
  * keeps the child from returning later.
- *
- * @param toRelocate the children that are queued for the next {@link #round()}
  */
-public record FailedChildRelocator(LocalMember member, LocalChildren children, Registry registry,
-        StrategyCalls strategies, Roles roles, EffectiveSettings effectiveSettings, Claims claims,
-        MoveRequests moveRequests, Relocations relocations, RecordBatch toRelocate) {
+public final class FailedChildRelocator {
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final Registry registry;
+
+    private final StrategyCalls strategies;
+
+    private final Roles roles;
+
+    private final EffectiveSettings effectiveSettings;
+
+    private final Claims claims;
+
+    private final MoveRequests moveRequests;
+
+    private final Relocations relocations;
+
+    private final RecordBatch toRelocate;
+
+    /**
+     * Create an instance.
+     * @param toRelocate the children that are queued for the next {@link #round()}
+     */
+    public FailedChildRelocator(LocalMember member, LocalChildren children, Registry registry, StrategyCalls strategies,
+            Roles roles, EffectiveSettings effectiveSettings, Claims claims, MoveRequests moveRequests,
+            Relocations relocations, RecordBatch toRelocate) {
+        this.member = member;
+        this.children = children;
+        this.registry = registry;
+        this.strategies = strategies;
+        this.roles = roles;
+        this.effectiveSettings = effectiveSettings;
+        this.claims = claims;
+        this.moveRequests = moveRequests;
+        this.relocations = relocations;
+        this.toRelocate = toRelocate;
+    }
 
     /** Queue a local child for relocation in the next {@link #round()}. */
     void add(ChildRecord row) {

@@ -19,11 +19,28 @@ import org.jspecify.annotations.Nullable;
  * its state first, even if the migration strategy does not hand state over. Without
  * claims, a paused child takes no part in moves, takeovers and drains.
  */
-public record PausedChildren(LocalMember member, LocalChildren children, Roles roles, Claims claims,
-        Migration migration) {
+public final class PausedChildren {
 
     /** The interval between attempts to save the state of a child. */
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final Roles roles;
+
+    private final Claims claims;
+
+    private final Migration migration;
+
+    public PausedChildren(LocalMember member, LocalChildren children, Roles roles, Claims claims, Migration migration) {
+        this.member = member;
+        this.children = children;
+        this.roles = roles;
+        this.claims = claims;
+        this.migration = migration;
+    }
 
     /**
      * Cancel the move of a paused child. If a hot swap has already transferred the claim,
