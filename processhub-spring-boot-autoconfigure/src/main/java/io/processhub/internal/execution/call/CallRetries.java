@@ -18,15 +18,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Retries a call with an idempotency key while its outcome is unknown.
- *
- * @param deadline the {@link Time#nanos()} at which the call times out
- * @param send makes one attempt
  */
-record CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nullable Object>> send) {
+final class CallRetries {
 
     private static final Backoff PAUSES = Backoff.doubling(Duration.ofMillis(20), Duration.ofMillis(500));
 
     private static final Threads THREADS = Threads.virtual("processhub-retry");
+
+    private final long deadline;
+
+    private final Function<IdempotencyKey, CompletableFuture<@Nullable Object>> send;
+
+    /**
+     * Create an instance.
+     * @param deadline the {@link Time#nanos()} at which the call times out
+     * @param send makes one attempt
+     */
+    CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nullable Object>> send) {
+        this.deadline = deadline;
+        this.send = send;
+    }
 
     CompletableFuture<@Nullable Object> start(IdempotencyKey key) {
         return attempt(key, 1, null);

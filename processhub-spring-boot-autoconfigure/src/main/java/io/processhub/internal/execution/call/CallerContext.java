@@ -20,16 +20,8 @@ import org.springframework.util.ClassUtils;
  * the child's method. These are the MDC, values registered with Micrometer Context
  * Propagation and, optionally, the authentication. Strings are also sent to other
  * members. Other objects are available only within the caller's JVM.
- *
- * @param observer the delegate
- * @param authenticates whether the caller's name and authorities are propagated
- * @param localObjects the propagated objects of each call from this JVM, kept until the
- * call completes
- * @param id distinguishes this member's calls from those of other members
- * @param calls the counter that generates the keys of {@code localObjects}
  */
-public record CallerContext(ChildObserver observer, boolean authenticates,
-        Map<String, Map<Object, Object>> localObjects, UUID id, AtomicLong calls) implements ChildObserver {
+public final class CallerContext implements ChildObserver {
 
     private static final String LOG = "log:";
 
@@ -40,8 +32,26 @@ public record CallerContext(ChildObserver observer, boolean authenticates,
     private static final boolean CONTEXT_PROPAGATION_PRESENT = ClassUtils
         .isPresent("io.micrometer.context.ContextRegistry", CallerContext.class.getClassLoader());
 
+    /** The delegate. */
+    private final ChildObserver observer;
+
+    /** Whether the caller's name and authorities are propagated. */
+    private final boolean authenticates;
+
+    /**
+     * The propagated objects of each call from this JVM, kept until the call completes.
+     */
+    private final Map<String, Map<Object, Object>> localObjects = new ConcurrentHashMap<>();
+
+    /** Distinguishes this member's calls from those of other members. */
+    private final UUID id = UUID.randomUUID();
+
+    /** The counter that generates the keys of {@code localObjects}. */
+    private final AtomicLong calls = new AtomicLong();
+
     public CallerContext(ChildObserver observer, boolean authenticates) {
-        this(observer, authenticates, new ConcurrentHashMap<>(), UUID.randomUUID(), new AtomicLong());
+        this.observer = observer;
+        this.authenticates = authenticates;
     }
 
     @Override

@@ -393,7 +393,16 @@ public final class HubCalls implements ChildClient.Caller {
      * Sends messages to one member. Two senders for the same member are equal, so that
      * returned calls can be grouped by caller.
      */
-    private record Sender(Cluster cluster, String node) implements Consumer<CallMessage> {
+    private static final class Sender implements Consumer<CallMessage> {
+
+        private final Cluster cluster;
+
+        private final String node;
+
+        Sender(Cluster cluster, String node) {
+            this.cluster = cluster;
+            this.node = node;
+        }
 
         @Override
         public void accept(CallMessage message) {

@@ -26,9 +26,18 @@ import org.springframework.util.ClassUtils;
  * the state and the bean when the child ends. It runs on the child's main thread. An
  * incarnation does not retain it, which saves memory.
  */
-record BeanLifecycle(Incarnation child, ChildHost host) {
+final class BeanLifecycle {
 
     private static final Logger log = EscapingLogger.of(Incarnation.class);
+
+    private final Incarnation child;
+
+    private final ChildHost host;
+
+    BeanLifecycle(Incarnation child, ChildHost host) {
+        this.child = child;
+        this.host = host;
+    }
 
     /**
      * Give a new bean its state, and activate it.

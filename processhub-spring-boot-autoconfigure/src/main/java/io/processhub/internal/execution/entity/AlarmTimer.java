@@ -205,13 +205,32 @@ public final class AlarmTimer {
     }
 
     /** Where alarms wait for their turn. In a mailbox, they would delay calls. */
-    record Admission(BackgroundWork work, WorkKind kind, LongAdder attempts) {
+    static final class Admission {
 
         /** How long a slot is reserved for an alarm that waits behind calls. */
         private static final Duration RESERVATION = Duration.ofMillis(100);
 
+        private final BackgroundWork work;
+
+        private final WorkKind kind;
+
+        private final LongAdder attempts = new LongAdder();
+
         Admission(BackgroundWork work, int limit) {
-            this(work, new WorkKind("alarms", limit, limit, limit, RESERVATION, false, true), new LongAdder());
+            this.work = work;
+            this.kind = new WorkKind("alarms", limit, limit, limit, RESERVATION, false, true);
+        }
+
+        BackgroundWork work() {
+            return this.work;
+        }
+
+        WorkKind kind() {
+            return this.kind;
+        }
+
+        LongAdder attempts() {
+            return this.attempts;
         }
 
     }

@@ -36,10 +36,27 @@ import org.jspecify.annotations.Nullable;
  * done by a call to the entity, so that no instance can overwrite the result or keep the
  * old state. It needs no bean, and therefore also works if the activation fails.
  */
-public record EntityMaintenance(StateSettings settings, ChildTypes types) {
+public final class EntityMaintenance {
 
     private static final ChildClient.Signature SIGNATURE = HubCommand.MAINTAIN.signature(Result.class,
             Replacement.class);
+
+    private final StateSettings settings;
+
+    private final ChildTypes types;
+
+    public EntityMaintenance(StateSettings settings, ChildTypes types) {
+        this.settings = settings;
+        this.types = types;
+    }
+
+    public StateSettings settings() {
+        return this.settings;
+    }
+
+    public ChildTypes types() {
+        return this.types;
+    }
 
     /**
      * An operator's new state.

@@ -15,7 +15,13 @@ import org.jspecify.annotations.Nullable;
  * Shared texts that survive a restart of all members. Each is a row of the entity table
  * whose key belongs to no child.
  */
-record StoredTexts(ConditionalEntityStore store) implements SharedTexts {
+final class StoredTexts implements SharedTexts {
+
+    private final ConditionalEntityStore store;
+
+    StoredTexts(ConditionalEntityStore store) {
+        this.store = store;
+    }
 
     @Override
     public @Nullable String get(String key) {

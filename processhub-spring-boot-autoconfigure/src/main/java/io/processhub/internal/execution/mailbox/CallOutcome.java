@@ -20,17 +20,58 @@ import org.jspecify.annotations.Nullable;
  * Ends the unit of one call, and converts the method's return value or exception into the
  * result for the caller. It holds no reference to the arguments of a direct call, so that
  * they can be garbage collected.
- *
- * @param fingerprint what is stored with the result, or null without an idempotency key
- * @param local whether an immutable reply can be passed to the caller by reference
- * @param expectsDeclared whether the caller receives business exceptions as they are
  */
-record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.@Nullable Target target, ValueJson json,
-        ReplyGate.@Nullable Fingerprint fingerprint, boolean local, boolean expectsDeclared,
-        @Nullable MessageAttempt message) {
+final class CallOutcome {
 
     /** Begins the description of a failure that has left a commit. */
     private static final String AFTER_COMMIT = "the call failed after a commit: ";
+
+    private final UnitOfWork unit;
+
+    private final ReplyGate gate;
+
+    private final String method;
+
+    private final ChildMethods.@Nullable Target target;
+
+    private final ValueJson json;
+
+    private final ReplyGate.@Nullable Fingerprint fingerprint;
+
+    private final boolean local;
+
+    private final boolean expectsDeclared;
+
+    private final @Nullable MessageAttempt message;
+
+    /**
+     * Create an instance.
+     * @param fingerprint what is stored with the result, or null without an idempotency
+     * key
+     * @param local whether an immutable reply can be passed to the caller by reference
+     * @param expectsDeclared whether the caller receives business exceptions as they are
+     */
+    CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.@Nullable Target target, ValueJson json,
+            ReplyGate.@Nullable Fingerprint fingerprint, boolean local, boolean expectsDeclared,
+            @Nullable MessageAttempt message) {
+        this.unit = unit;
+        this.gate = gate;
+        this.method = method;
+        this.target = target;
+        this.json = json;
+        this.fingerprint = fingerprint;
+        this.local = local;
+        this.expectsDeclared = expectsDeclared;
+        this.message = message;
+    }
+
+    UnitOfWork unit() {
+        return this.unit;
+    }
+
+    ReplyGate gate() {
+        return this.gate;
+    }
 
     private CallResult resultOf(@Nullable Object value) {
         if (this.target == null || this.message != null) {

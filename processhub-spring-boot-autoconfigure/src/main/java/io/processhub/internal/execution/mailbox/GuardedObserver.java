@@ -12,9 +12,15 @@ import org.slf4j.Logger;
 /**
  * A {@link ChildObserver} decorator that logs and suppresses the delegate's exceptions.
  */
-public record GuardedObserver(ChildObserver observer) implements ChildObserver {
+public final class GuardedObserver implements ChildObserver {
 
     private static final Logger log = EscapingLogger.of(GuardedObserver.class);
+
+    private final ChildObserver observer;
+
+    public GuardedObserver(ChildObserver observer) {
+        this.observer = observer;
+    }
 
     @Override
     public @Nullable EndCallback begin(String hubId, LifecycleStep step, ChildSpec spec) {

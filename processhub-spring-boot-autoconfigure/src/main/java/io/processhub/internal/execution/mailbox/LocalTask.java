@@ -12,12 +12,70 @@ import io.processhub.internal.execution.transaction.StateBinding;
 /**
  * An alarm, an event listener, a scheduled method or a passivation. If the child ends
  * first, the task is dropped rather than executed after the restart.
- *
- * @param executed completes with {@code true} if the action was run, and otherwise with
- * {@code false}
  */
-public record LocalTask(Kind kind, StateBinding.Child child, String method, Map<String, String> context,
-        Consumer<Object> action, boolean isRetried, CompletableFuture<Boolean> executed) implements MailboxWork {
+public final class LocalTask implements MailboxWork {
+
+    private final Kind kind;
+
+    private final StateBinding.Child child;
+
+    private final String method;
+
+    private final Map<String, String> context;
+
+    private final Consumer<Object> action;
+
+    private final boolean isRetried;
+
+    private final CompletableFuture<Boolean> executed;
+
+    /**
+     * Create an instance.
+     * @param executed completes with {@code true} if the action was run, and otherwise
+     * with {@code false}
+     */
+    public LocalTask(Kind kind, StateBinding.Child child, String method, Map<String, String> context,
+            Consumer<Object> action, boolean isRetried, CompletableFuture<Boolean> executed) {
+        this.kind = kind;
+        this.child = child;
+        this.method = method;
+        this.context = context;
+        this.action = action;
+        this.isRetried = isRetried;
+        this.executed = executed;
+    }
+
+    @Override
+    public Kind kind() {
+        return this.kind;
+    }
+
+    StateBinding.Child child() {
+        return this.child;
+    }
+
+    @Override
+    public String method() {
+        return this.method;
+    }
+
+    @Override
+    public Map<String, String> context() {
+        return this.context;
+    }
+
+    Consumer<Object> action() {
+        return this.action;
+    }
+
+    @Override
+    public boolean isRetried() {
+        return this.isRetried;
+    }
+
+    public CompletableFuture<Boolean> executed() {
+        return this.executed;
+    }
 
     @Override
     public ChildKey key() {

@@ -17,18 +17,95 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to execute a stored message.
- *
- * @param message the row that the attempt consumes
- * @param pending prepares that row directly before the method begins, and returns
- * {@code false} if the message must not be executed
- * @param timeout when the method is interrupted, or {@code null} for never
- * @param summary the hub's own description of a failure, once there is one
- * @param urgent whether the message's limit reserves places for it
  */
-public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<String, String> context,
-        MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout, CompletableFuture<Outcome> outcome,
-        AtomicReference<@Nullable FailureSummary> summary, Cancellation cancellation,
-        boolean urgent) implements Invocation {
+public final class MessageAttempt implements Invocation {
+
+    private final StoredMessage message;
+
+    private final IncomingArguments args;
+
+    private final Map<String, String> context;
+
+    private final MessageOutbox outbox;
+
+    private final BooleanSupplier pending;
+
+    private final @Nullable Duration timeout;
+
+    private final CompletableFuture<Outcome> outcome;
+
+    private final AtomicReference<@Nullable FailureSummary> summary;
+
+    private final Cancellation cancellation;
+
+    private final boolean urgent;
+
+    /**
+     * Create an instance.
+     * @param message the row that the attempt consumes
+     * @param pending prepares that row directly before the method begins, and returns
+     * {@code false} if the message must not be executed
+     * @param timeout when the method is interrupted, or {@code null} for never
+     * @param summary the hub's own description of a failure, once there is one
+     * @param urgent whether the message's limit reserves places for it
+     */
+    public MessageAttempt(StoredMessage message, IncomingArguments args, Map<String, String> context,
+            MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout,
+            CompletableFuture<Outcome> outcome, AtomicReference<@Nullable FailureSummary> summary,
+            Cancellation cancellation, boolean urgent) {
+        this.message = message;
+        this.args = args;
+        this.context = context;
+        this.outbox = outbox;
+        this.pending = pending;
+        this.timeout = timeout;
+        this.outcome = outcome;
+        this.summary = summary;
+        this.cancellation = cancellation;
+        this.urgent = urgent;
+    }
+
+    public StoredMessage message() {
+        return this.message;
+    }
+
+    @Override
+    public IncomingArguments args() {
+        return this.args;
+    }
+
+    @Override
+    public Map<String, String> context() {
+        return this.context;
+    }
+
+    MessageOutbox outbox() {
+        return this.outbox;
+    }
+
+    BooleanSupplier pending() {
+        return this.pending;
+    }
+
+    @Nullable Duration timeout() {
+        return this.timeout;
+    }
+
+    public CompletableFuture<Outcome> outcome() {
+        return this.outcome;
+    }
+
+    AtomicReference<@Nullable FailureSummary> summary() {
+        return this.summary;
+    }
+
+    public Cancellation cancellation() {
+        return this.cancellation;
+    }
+
+    boolean urgent() {
+        return this.urgent;
+    }
 
     /** How an attempt has ended. */
     public enum Verdict {

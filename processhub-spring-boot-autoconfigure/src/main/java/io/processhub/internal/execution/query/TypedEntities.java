@@ -11,8 +11,22 @@ import io.processhub.internal.support.thread.EventLoops;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link StoredEntities} of one type. */
-public record TypedEntities<S>(StateReader reader, Watches watches, String type,
-        Class<S> stateType) implements StoredEntities<S> {
+public final class TypedEntities<S> implements StoredEntities<S> {
+
+    private final StateReader reader;
+
+    private final Watches watches;
+
+    private final String type;
+
+    private final Class<S> stateType;
+
+    public TypedEntities(StateReader reader, Watches watches, String type, Class<S> stateType) {
+        this.reader = reader;
+        this.watches = watches;
+        this.type = type;
+        this.stateType = stateType;
+    }
 
     @Override
     public Optional<S> find(String id) {

@@ -58,13 +58,30 @@ public final class WatchNotifications {
 
     /**
      * Another node.
-     *
-     * @param watched when each of its subscriptions expires
-     * @param changed the writes that it has not been notified of
-     * @param unannounced the local subscriptions whose beginning or end it has not been
-     * notified of
      */
-    private record Peer(Map<ChildKey, Long> watched, Set<ChildKey> changed, Set<ChildKey> unannounced) {
+    private static final class Peer {
+
+        /** When each of its subscriptions expires. */
+        private final Map<ChildKey, Long> watched = new ConcurrentHashMap<>();
+
+        /** The writes that it has not been notified of. */
+        private final Set<ChildKey> changed = ConcurrentHashMap.newKeySet();
+
+        /** The local subscriptions whose beginning or end it has not been notified of. */
+        private final Set<ChildKey> unannounced = ConcurrentHashMap.newKeySet();
+
+        Map<ChildKey, Long> watched() {
+            return this.watched;
+        }
+
+        Set<ChildKey> changed() {
+            return this.changed;
+        }
+
+        Set<ChildKey> unannounced() {
+            return this.unannounced;
+        }
+
     }
 
     private final Job job = Job.onDemand(Job.TICK, "renew the watches", this::renew);
@@ -86,8 +103,7 @@ public final class WatchNotifications {
         this.self = local;
         List<String> others = nodes.stream().filter((node) -> !node.equals(local)).toList();
         this.peers.keySet().retainAll(others);
-        others.forEach((node) -> this.peers.computeIfAbsent(node, (_) -> new Peer(new ConcurrentHashMap<>(),
-                ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet())));
+        others.forEach((node) -> this.peers.computeIfAbsent(node, (_) -> new Peer()));
         connect(nodes);
         renewSoon();
     }

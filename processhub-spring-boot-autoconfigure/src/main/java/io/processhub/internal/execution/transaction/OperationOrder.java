@@ -39,7 +39,7 @@ import org.slf4j.Logger;
  * has completed. The caller's next operation on that child follows it. If that would have
  * to wait for a transaction that it does not itself depend on, it throws.
  */
-public record OperationOrder(String hubId) {
+public final class OperationOrder {
 
     private static final Logger log = EscapingLogger.of(OperationOrder.class);
 
@@ -48,6 +48,16 @@ public record OperationOrder(String hubId) {
 
     /** Has no entry for a thread without pending operations. */
     private static final Map<Line, SequencedSet<Operation>> pending = new ConcurrentHashMap<>();
+
+    private final String hubId;
+
+    public OperationOrder(String hubId) {
+        this.hubId = hubId;
+    }
+
+    String hubId() {
+        return this.hubId;
+    }
 
     private enum Kind {
 

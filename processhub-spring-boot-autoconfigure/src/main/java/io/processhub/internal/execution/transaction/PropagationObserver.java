@@ -18,7 +18,13 @@ import org.springframework.transaction.interceptor.TransactionAttributeSource;
  * the propagation to no listener, but its advice looks it up directly before it begins
  * the transaction.
  */
-record PropagationObserver(TransactionAttributeSource source) implements TransactionAttributeSource {
+final class PropagationObserver implements TransactionAttributeSource {
+
+    private final TransactionAttributeSource source;
+
+    PropagationObserver(TransactionAttributeSource source) {
+        this.source = source;
+    }
 
     /** Observe a bean that is or has transaction advice, as a repository has its own. */
     static void observe(Object bean) {

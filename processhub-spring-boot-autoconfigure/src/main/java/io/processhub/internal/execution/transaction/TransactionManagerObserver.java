@@ -117,7 +117,13 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
      * Precedes the application's listeners, which could otherwise retain the connection
      * holder that it replaces, or run within a {@link StoreWait}.
      */
-    private record StatementReporter(Listener listener) implements TransactionExecutionListener {
+    private static final class StatementReporter implements TransactionExecutionListener {
+
+        private final Listener listener;
+
+        StatementReporter(Listener listener) {
+            this.listener = listener;
+        }
 
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {

@@ -13,10 +13,22 @@ import org.springframework.core.ResolvableType;
 /**
  * Converts the arguments of children to and from JSON, with error messages that are meant
  * for the author of the arguments.
- *
- * @param json the JSON codec
  */
-public record ArgsJson(ValueJson json) {
+public final class ArgsJson {
+
+    private final ValueJson json;
+
+    /**
+     * Create an instance.
+     * @param json the JSON codec
+     */
+    public ArgsJson(ValueJson json) {
+        this.json = json;
+    }
+
+    public ValueJson json() {
+        return this.json;
+    }
 
     /**
      * Serialize arguments and verify that they can be read back. Unknown properties are

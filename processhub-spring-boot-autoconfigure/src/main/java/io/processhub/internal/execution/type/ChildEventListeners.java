@@ -210,7 +210,16 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
      * Forwards events to the running children of a class that implements
      * {@link ApplicationListener}.
      */
-    private record InterfaceListener(ChildBean child, Class<?> type) implements GenericApplicationListener {
+    private static final class InterfaceListener implements GenericApplicationListener {
+
+        private final ChildBean child;
+
+        private final Class<?> type;
+
+        InterfaceListener(ChildBean child, Class<?> type) {
+            this.child = child;
+            this.type = type;
+        }
 
         @Override
         public boolean supportsEventType(ResolvableType event) {

@@ -30,7 +30,16 @@ final class ChildListenerMethod {
     }
 
     /** The running children whose beans are of one class. */
-    private record Receivers(ChildEventListeners.ChildBean child, Class<?> type) {
+    private static final class Receivers {
+
+        private final ChildEventListeners.ChildBean child;
+
+        private final Class<?> type;
+
+        Receivers(ChildEventListeners.ChildBean child, Class<?> type) {
+            this.child = child;
+            this.type = type;
+        }
 
         void deliver(Method method, @Nullable Object[] args, Supplier<@Nullable Object> invocation,
                 Consumer<Object> results) {
@@ -49,7 +58,13 @@ final class ChildListenerMethod {
 
     }
 
-    record Factory(ChildEventListeners.ChildBean child) implements EventListenerFactory {
+    static final class Factory implements EventListenerFactory {
+
+        private final ChildEventListeners.ChildBean child;
+
+        Factory(ChildEventListeners.ChildBean child) {
+            this.child = child;
+        }
 
         @Override
         public boolean supportsMethod(Method method) {

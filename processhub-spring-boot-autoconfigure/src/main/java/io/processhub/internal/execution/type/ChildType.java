@@ -48,25 +48,8 @@ import org.springframework.util.StringUtils;
 /**
  * The bean definition of a class or bean method that is annotated with
  * {@link HubProcess}.
- *
- * @param name the value of the annotation
- * @param beanName the name of the bean that is created each time a child starts
- * @param type the bean class, as far as it is known without creating an instance
- * @param declared the bean type with its generics, which a bean method may declare
- * @param argsType the type argument {@code A} of {@code ChildProcess<A>}
- * @param beans the bean factory that defines the bean
- * @param annotation the bean's annotation
- * @param idleTimeout the idle timeout of an entity type, otherwise null
- * @param stateType the value type of the bean's {@code State}, or null if it has none
- * @param retention the retention of an entity type, or null if it has none
- * @param worksUncalled see {@link ChildTypes#worksUncalled}
- * @param startInterval the time between two starts in the cluster, or null for no limit
- * @param heartbeatTimeout the timeout, or null if its children send no heartbeats
  */
-public record ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
-        ConfigurableListableBeanFactory beans, HubProcess annotation, @Nullable Duration idleTimeout,
-        @Nullable Type stateType, @Nullable Duration retention, boolean worksUncalled, @Nullable Duration startInterval,
-        @Nullable Duration heartbeatTimeout) {
+public final class ChildType {
 
     private static final Logger log = EscapingLogger.of(ChildType.class);
 
@@ -75,6 +58,120 @@ public record ChildType(String name, String beanName, Class<?> type, ResolvableT
 
     private static final Set<String> CALLBACK_ANNOTATIONS = Set.of("EventListener", "Scheduled", "Schedules",
             "PostConstruct", "PreDestroy");
+
+    private final String name;
+
+    private final String beanName;
+
+    private final Class<?> type;
+
+    private final ResolvableType declared;
+
+    private final ResolvableType argsType;
+
+    private final ConfigurableListableBeanFactory beans;
+
+    private final HubProcess annotation;
+
+    private final @Nullable Duration idleTimeout;
+
+    private final @Nullable Type stateType;
+
+    private final @Nullable Duration retention;
+
+    private final boolean worksUncalled;
+
+    private final @Nullable Duration startInterval;
+
+    private final @Nullable Duration heartbeatTimeout;
+
+    /**
+     * Create an instance.
+     * @param name the value of the annotation
+     * @param beanName the name of the bean that is created each time a child starts
+     * @param type the bean class, as far as it is known without creating an instance
+     * @param declared the bean type with its generics, which a bean method may declare
+     * @param argsType the type argument {@code A} of {@code ChildProcess<A>}
+     * @param beans the bean factory that defines the bean
+     * @param annotation the bean's annotation
+     * @param idleTimeout the idle timeout of an entity type, otherwise null
+     * @param stateType the value type of the bean's {@code State}, or null if it has none
+     * @param retention the retention of an entity type, or null if it has none
+     * @param worksUncalled see {@link ChildTypes#worksUncalled}
+     * @param startInterval the time between two starts in the cluster, or null for no
+     * limit
+     * @param heartbeatTimeout the timeout, or null if its children send no heartbeats
+     */
+    public ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
+            ConfigurableListableBeanFactory beans, HubProcess annotation, @Nullable Duration idleTimeout,
+            @Nullable Type stateType, @Nullable Duration retention, boolean worksUncalled,
+            @Nullable Duration startInterval, @Nullable Duration heartbeatTimeout) {
+        this.name = name;
+        this.beanName = beanName;
+        this.type = type;
+        this.declared = declared;
+        this.argsType = argsType;
+        this.beans = beans;
+        this.annotation = annotation;
+        this.idleTimeout = idleTimeout;
+        this.stateType = stateType;
+        this.retention = retention;
+        this.worksUncalled = worksUncalled;
+        this.startInterval = startInterval;
+        this.heartbeatTimeout = heartbeatTimeout;
+    }
+
+    String name() {
+        return this.name;
+    }
+
+    String beanName() {
+        return this.beanName;
+    }
+
+    Class<?> type() {
+        return this.type;
+    }
+
+    ResolvableType declared() {
+        return this.declared;
+    }
+
+    ResolvableType argsType() {
+        return this.argsType;
+    }
+
+    ConfigurableListableBeanFactory beans() {
+        return this.beans;
+    }
+
+    HubProcess annotation() {
+        return this.annotation;
+    }
+
+    @Nullable Duration idleTimeout() {
+        return this.idleTimeout;
+    }
+
+    @Nullable Type stateType() {
+        return this.stateType;
+    }
+
+    @Nullable Duration retention() {
+        return this.retention;
+    }
+
+    boolean worksUncalled() {
+        return this.worksUncalled;
+    }
+
+    @Nullable Duration startInterval() {
+        return this.startInterval;
+    }
+
+    @Nullable Duration heartbeatTimeout() {
+        return this.heartbeatTimeout;
+    }
 
     /**
      * Validate a bean definition and create its child type.

@@ -21,12 +21,27 @@ import static io.processhub.internal.storage.store.StoredMessage.Status.PENDING;
  * to the erased receiver or group, so that the erasure does not select them. A method
  * uses one transaction, which changes nothing if a row changes meanwhile. Thread-safe.
  */
-public record ErasedMessages(MessageCommits commits, Inboxes inboxes, MessageAttempts attempts,
-        MessageIncidents incidents) {
+public final class ErasedMessages {
 
     private static final String SENDER = "@erased";
 
     private static final String CAUSE = "the receiver or the group of the message was erased";
+
+    private final MessageCommits commits;
+
+    private final Inboxes inboxes;
+
+    private final MessageAttempts attempts;
+
+    private final MessageIncidents incidents;
+
+    public ErasedMessages(MessageCommits commits, Inboxes inboxes, MessageAttempts attempts,
+            MessageIncidents incidents) {
+        this.commits = commits;
+        this.inboxes = inboxes;
+        this.attempts = attempts;
+        this.incidents = incidents;
+    }
 
     /**
      * Replace pending messages with their compensations, unless they have been canceled,

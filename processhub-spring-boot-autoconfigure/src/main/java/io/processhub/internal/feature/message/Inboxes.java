@@ -26,14 +26,40 @@ import io.processhub.internal.storage.store.StoredMessage;
  * Usually the beginning of the inbox has what is wanted, and one shared query suffices.
  * Methods block. Thread-safe.
  */
-record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<ChildKey, String> types,
-        MessagePauses pauses, ErasureHolds erasures) implements Lanes {
+final class Inboxes implements Lanes {
 
     /**
      * The first page of an inbox is small, because many are read at once and the size of
      * their messages is unknown.
      */
     static final int SMALL_PAGE = 2;
+
+    private final Supplier<MessageStore> stores;
+
+    private final InstantSource clock;
+
+    private final Function<ChildKey, String> types;
+
+    private final MessagePauses pauses;
+
+    private final ErasureHolds erasures;
+
+    Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<ChildKey, String> types, MessagePauses pauses,
+            ErasureHolds erasures) {
+        this.stores = stores;
+        this.clock = clock;
+        this.types = types;
+        this.pauses = pauses;
+        this.erasures = erasures;
+    }
+
+    MessagePauses pauses() {
+        return this.pauses;
+    }
+
+    ErasureHolds erasures() {
+        return this.erasures;
+    }
 
     /** Messages in the order of their delivery, and whether others may be due. */
     record Page(List<StoredMessage> messages, boolean more, long readAt) {

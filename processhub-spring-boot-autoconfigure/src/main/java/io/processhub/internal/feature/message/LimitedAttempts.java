@@ -123,8 +123,34 @@ final class LimitedAttempts implements TurnExecutor {
         lanes.forEach((lane) -> this.limits.hint(new LimitMessage.Hint(type, lane.value(), 0, receiver)));
     }
 
-    private record PermittedTurn(Inboxes inboxes, ChildKey receiver, Lane lane, String group, boolean urgent,
-            TurnPermits permits) implements Turn {
+    private static final class PermittedTurn implements Turn {
+
+        private final Inboxes inboxes;
+
+        private final ChildKey receiver;
+
+        private final Lane lane;
+
+        private final String group;
+
+        private final boolean urgent;
+
+        private final TurnPermits permits;
+
+        PermittedTurn(Inboxes inboxes, ChildKey receiver, Lane lane, String group, boolean urgent,
+                TurnPermits permits) {
+            this.inboxes = inboxes;
+            this.receiver = receiver;
+            this.lane = lane;
+            this.group = group;
+            this.urgent = urgent;
+            this.permits = permits;
+        }
+
+        @Override
+        public boolean urgent() {
+            return this.urgent;
+        }
 
         @Override
         public List<StoredMessage> substitutes() {

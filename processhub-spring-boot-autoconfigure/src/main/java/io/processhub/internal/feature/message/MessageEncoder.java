@@ -35,12 +35,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Converts a {@link HubMessage} to its stored form.
- *
- * @param receivers returns the receiver of a target and a method ID, or rejects them
- * @param slots returns the slot of a receiver's named message
  */
-public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers,
-        BiFunction<ChildKey, String, String> slots) {
+public final class MessageEncoder {
 
     private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
 
@@ -55,6 +51,27 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
 
     /** The entry that has the sender's node, whose release may be newer. */
     static final String NODE = "message-node";
+
+    private final ValueJson json;
+
+    private final long maxSize;
+
+    private final BiFunction<HubMessage.Target<?>, String, ChildKey> receivers;
+
+    private final BiFunction<ChildKey, String, String> slots;
+
+    /**
+     * Create an instance.
+     * @param receivers returns the receiver of a target and a method ID, or rejects them
+     * @param slots returns the slot of a receiver's named message
+     */
+    public MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers,
+            BiFunction<ChildKey, String, String> slots) {
+        this.json = json;
+        this.maxSize = maxSize;
+        this.receivers = receivers;
+        this.slots = slots;
+    }
 
     private record Recorded(Method method, @Nullable Object[] args) {
     }

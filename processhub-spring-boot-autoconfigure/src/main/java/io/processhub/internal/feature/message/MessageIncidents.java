@@ -6,7 +6,17 @@ import io.processhub.MessageIncidentEvent;
 import io.processhub.internal.storage.store.StoredMessage;
 
 /** Publishes the unusual endings of messages. Thread-safe; never blocks. */
-public record MessageIncidents(Consumer<MessageIncidentEvent> listener) {
+public final class MessageIncidents {
+
+    private final Consumer<MessageIncidentEvent> listener;
+
+    public MessageIncidents(Consumer<MessageIncidentEvent> listener) {
+        this.listener = listener;
+    }
+
+    Consumer<MessageIncidentEvent> listener() {
+        return this.listener;
+    }
 
     /** Report how the current attempt of a message has ended. */
     void attemptEnded(MessageIncidentEvent.Kind kind, StoredMessage message, String cause) {

@@ -27,14 +27,32 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the facts from which {@link MessageWait} decides. Methods block. Thread-safe.
  */
-public record MessageInspector(Receivers receivers, Inboxes inboxes, MessageLimits limits, Permits permits,
-        ReceiverActivity activity) {
+public final class MessageInspector {
 
     /**
      * How many of a receiver's first messages are read before its whole inbox is
      * searched.
      */
     private static final Size FRONT = Size.of("MessageInspector.FRONT", 20);
+
+    private final Receivers receivers;
+
+    private final Inboxes inboxes;
+
+    private final MessageLimits limits;
+
+    private final Permits permits;
+
+    private final ReceiverActivity activity;
+
+    public MessageInspector(Receivers receivers, Inboxes inboxes, MessageLimits limits, Permits permits,
+            ReceiverActivity activity) {
+        this.receivers = receivers;
+        this.inboxes = inboxes;
+        this.limits = limits;
+        this.permits = permits;
+        this.activity = activity;
+    }
 
     /** Return what each of some messages is waiting for. They share the queries. */
     public List<MessageWait> explain(List<StoredMessage> messages) {

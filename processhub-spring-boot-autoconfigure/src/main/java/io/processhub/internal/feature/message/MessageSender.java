@@ -41,12 +41,36 @@ import org.jspecify.annotations.Nullable;
  * Adds messages to the current call or transaction, within the backlog limit.
  * Thread-safe.
  */
-public record MessageSender(String hubId, MessageCommits commits, BacklogLimit backlogLimit, StateSettings settings,
-        ValueJson json, ChildObserver observer, Cluster cluster) {
+public final class MessageSender {
 
     /** The clusters in which a thread has sent messages. They outlast a hub restart. */
     private static final ThreadLocal<Set<Cluster>> SENT_TO = ThreadLocal
         .withInitial(() -> Collections.newSetFromMap(new WeakHashMap<>()));
+
+    private final String hubId;
+
+    private final MessageCommits commits;
+
+    private final BacklogLimit backlogLimit;
+
+    private final StateSettings settings;
+
+    private final ValueJson json;
+
+    private final ChildObserver observer;
+
+    private final Cluster cluster;
+
+    public MessageSender(String hubId, MessageCommits commits, BacklogLimit backlogLimit, StateSettings settings,
+            ValueJson json, ChildObserver observer, Cluster cluster) {
+        this.hubId = hubId;
+        this.commits = commits;
+        this.backlogLimit = backlogLimit;
+        this.settings = settings;
+        this.json = json;
+        this.observer = observer;
+        this.cluster = cluster;
+    }
 
     /** Send a message, and return its ID. */
     public String send(HubMessage message, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers) {

@@ -179,7 +179,7 @@ final class ReceiverActivity {
 
     /** Query the members of some receivers. This method blocks. */
     Snapshot inquire(List<ChildKey> keys) {
-        Snapshot snapshot = new Snapshot(new HashMap<>(), new HashSet<>(), new HashMap<>());
+        Snapshot snapshot = new Snapshot();
         Map<MemberId, List<ChildKey>> shares = new HashMap<>();
         List<Member> all = this.members.view().members();
         all.forEach((member) -> shares.put(member.id(), new ArrayList<>()));
@@ -230,13 +230,29 @@ final class ReceiverActivity {
 
     /**
      * The responses of the members.
-     *
-     * @param receivers lacks those whose member has not responded
-     * @param advancing the types of which an attempt has recently ended
-     * @param starved the types that lack connections on each receiver's member
      */
-    record Snapshot(Map<ChildKey, ReceiverStatus> receivers, Set<String> advancing,
-            Map<ChildKey, List<String>> starved) {
+    static final class Snapshot {
+
+        /** The status of each receiver whose member has responded. */
+        private final Map<ChildKey, ReceiverStatus> receivers = new HashMap<>();
+
+        /** The types of which an attempt has recently ended. */
+        private final Set<String> advancing = new HashSet<>();
+
+        /** The types that lack connections on each receiver's member. */
+        private final Map<ChildKey, List<String>> starved = new HashMap<>();
+
+        Map<ChildKey, ReceiverStatus> receivers() {
+            return this.receivers;
+        }
+
+        Set<String> advancing() {
+            return this.advancing;
+        }
+
+        Map<ChildKey, List<String>> starved() {
+            return this.starved;
+        }
 
         private void add(List<ChildKey> requested, Activity activity) {
             requested.forEach((key) -> this.receivers.put(key, ReceiverStatus.idle(key)));

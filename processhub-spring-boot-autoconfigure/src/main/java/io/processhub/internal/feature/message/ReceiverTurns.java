@@ -26,8 +26,7 @@ import io.processhub.internal.support.time.Time;
  * <p>
  * The methods of a turn block, and return whether more messages may be due. Thread-safe.
  */
-record ReceiverTurns(Receivers receivers, Inboxes inboxes, MessageAttempts attempts, ReceiverActivity activity,
-        MessageLimits limits, MessageCommits commits, Members.View view) {
+final class ReceiverTurns {
 
     private static final Size MEDIUM_PAGE = Size.of("ReceiverTurns.MEDIUM_PAGE", 8);
 
@@ -37,6 +36,31 @@ record ReceiverTurns(Receivers receivers, Inboxes inboxes, MessageAttempts attem
 
     /** How long a receiver executes messages before others get their turn. */
     private static final long TURN = Duration.ofMillis(200).toNanos();
+
+    private final Receivers receivers;
+
+    private final Inboxes inboxes;
+
+    private final MessageAttempts attempts;
+
+    private final ReceiverActivity activity;
+
+    private final MessageLimits limits;
+
+    private final MessageCommits commits;
+
+    private final Members.View view;
+
+    ReceiverTurns(Receivers receivers, Inboxes inboxes, MessageAttempts attempts, ReceiverActivity activity,
+            MessageLimits limits, MessageCommits commits, Members.View view) {
+        this.receivers = receivers;
+        this.inboxes = inboxes;
+        this.attempts = attempts;
+        this.activity = activity;
+        this.limits = limits;
+        this.commits = commits;
+        this.view = view;
+    }
 
     boolean take(ChildKey receiver, BooleanSupplier mayContinue) {
         ErasureHolds erasures = this.inboxes.erasures();

@@ -16,9 +16,29 @@ import io.processhub.internal.execution.type.ChildClient;
 import org.jspecify.annotations.Nullable;
 
 /** How a member reaches the receivers of messages. */
-public record Receivers(Locator locator, Host host, ChildClient.Caller calls) {
+public final class Receivers {
 
     private static final ChildClient.Signature DELIVER = HubCommand.DELIVER.signature(void.class);
+
+    private final Locator locator;
+
+    private final Host host;
+
+    private final ChildClient.Caller calls;
+
+    public Receivers(Locator locator, Host host, ChildClient.Caller calls) {
+        this.locator = locator;
+        this.host = host;
+        this.calls = calls;
+    }
+
+    Locator locator() {
+        return this.locator;
+    }
+
+    Host host() {
+        return this.host;
+    }
 
     public interface Locator {
 

@@ -11,7 +11,31 @@ import io.processhub.internal.core.key.EntityRanges;
 import io.processhub.internal.core.registry.RegistryView;
 
 /** What one member's view of the registry and of the members says about ranges. */
-public record RangeRules(MemberId self, RegistryView view, Supplier<List<Member>> members) {
+public final class RangeRules {
+
+    private final MemberId self;
+
+    private final RegistryView view;
+
+    private final Supplier<List<Member>> members;
+
+    public RangeRules(MemberId self, RegistryView view, Supplier<List<Member>> members) {
+        this.self = self;
+        this.view = view;
+        this.members = members;
+    }
+
+    MemberId self() {
+        return this.self;
+    }
+
+    public RegistryView view() {
+        return this.view;
+    }
+
+    Supplier<List<Member>> members() {
+        return this.members;
+    }
 
     /** Return whether this member has the claim on a range that should run. */
     public boolean holds(ChildKey range) {

@@ -12,10 +12,19 @@ import io.processhub.MemberId;
 import io.processhub.internal.Hub;
 
 /** Selects the member that polls a source, among the members that have the source. */
-record PollerElection(Hub hub, ConfiguredMembers configured) {
+final class PollerElection {
+
+    private final Hub hub;
+
+    private final ConfiguredMembers configured;
 
     PollerElection(Hub hub) {
         this(hub, new ConfiguredMembers());
+    }
+
+    PollerElection(Hub hub, ConfiguredMembers configured) {
+        this.hub = hub;
+        this.configured = configured;
     }
 
     private List<Member> staying() {

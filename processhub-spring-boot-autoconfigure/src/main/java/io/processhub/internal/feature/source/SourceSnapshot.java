@@ -22,12 +22,38 @@ import io.processhub.internal.execution.type.ChildTypes;
 
 /**
  * The result of one poll.
- *
- * @param specs the valid specs, with their arguments encoded as in the registry
- * @param named the keys of all returned children, including invalid ones
- * @param errors the errors of the invalid children
  */
-record SourceSnapshot(Map<ChildKey, ChildSpec> specs, Set<ChildKey> named, List<ChildError> errors) {
+final class SourceSnapshot {
+
+    private final Map<ChildKey, ChildSpec> specs;
+
+    private final Set<ChildKey> named;
+
+    private final List<ChildError> errors;
+
+    /**
+     * Create an instance.
+     * @param specs the valid specs, with their arguments encoded as in the registry
+     * @param named the keys of all returned children, including invalid ones
+     * @param errors the errors of the invalid children
+     */
+    SourceSnapshot(Map<ChildKey, ChildSpec> specs, Set<ChildKey> named, List<ChildError> errors) {
+        this.specs = specs;
+        this.named = named;
+        this.errors = errors;
+    }
+
+    Map<ChildKey, ChildSpec> specs() {
+        return this.specs;
+    }
+
+    Set<ChildKey> named() {
+        return this.named;
+    }
+
+    List<ChildError> errors() {
+        return this.errors;
+    }
 
     /**
      * Poll a source.

@@ -13,10 +13,43 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The members that share the limits, as this one sees them.
- *
- * @param connections this member's connections, without which a permit is wasted
  */
-public record Members(MemberId self, View view, Cluster cluster, ConnectionPressure connections) {
+public final class Members {
+
+    private final MemberId self;
+
+    private final View view;
+
+    private final Cluster cluster;
+
+    private final ConnectionPressure connections;
+
+    /**
+     * Create an instance.
+     * @param connections this member's connections, without which a permit is wasted
+     */
+    public Members(MemberId self, View view, Cluster cluster, ConnectionPressure connections) {
+        this.self = self;
+        this.view = view;
+        this.cluster = cluster;
+        this.connections = connections;
+    }
+
+    public MemberId self() {
+        return this.self;
+    }
+
+    public View view() {
+        return this.view;
+    }
+
+    public Cluster cluster() {
+        return this.cluster;
+    }
+
+    public ConnectionPressure connections() {
+        return this.connections;
+    }
 
     public interface View {
 
