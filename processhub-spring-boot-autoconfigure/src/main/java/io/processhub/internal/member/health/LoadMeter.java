@@ -14,11 +14,8 @@ import org.slf4j.Logger;
 
 /**
  * Samples the load of this JVM and posts it to the hub's loop.
- *
- * @param children supplies the relative number of children on this member, which is 0.5
- * if it equals the average
  */
-public record LoadMeter(LoadAverage average, DoubleSupplier children, Consumer<CoordinatorInput> signals) {
+public final class LoadMeter {
 
     private static final Logger log = EscapingLogger.of(LoadMeter.class);
 
@@ -27,6 +24,23 @@ public record LoadMeter(LoadAverage average, DoubleSupplier children, Consumer<C
      * of the JVM's scheduler.
      */
     private static final int FULL_QUEUE = 10;
+
+    private final LoadAverage average;
+
+    private final DoubleSupplier children;
+
+    private final Consumer<CoordinatorInput> signals;
+
+    /**
+     * Create an instance.
+     * @param children supplies the relative number of children on this member, which is
+     * 0.5 if it equals the average
+     */
+    public LoadMeter(LoadAverage average, DoubleSupplier children, Consumer<CoordinatorInput> signals) {
+        this.average = average;
+        this.children = children;
+        this.signals = signals;
+    }
 
     public void measure() {
         try {

@@ -23,11 +23,37 @@ import org.jspecify.annotations.Nullable;
  * Takes the place of {@link WorkerMember} on a member that only calls. It has no
  * coordinator, and keeps a {@link WorkerView} up to date instead. Its listener methods
  * never block. Thread-safe.
- *
- * @param lost called with the reason if the cluster is lost permanently
  */
-record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, ChildRuntime hosting, ChildAccess calling,
-        Erasures erasures, Consumer<String> lost) implements Participation, Cluster.Listener {
+final class CallOnlyMember implements Participation, Cluster.Listener {
+
+    private final Cluster cluster;
+
+    private final RequestGate gate;
+
+    private final WorkerView workers;
+
+    private final ChildRuntime hosting;
+
+    private final ChildAccess calling;
+
+    private final Erasures erasures;
+
+    private final Consumer<String> lost;
+
+    /**
+     * Create an instance.
+     * @param lost called with the reason if the cluster is lost permanently
+     */
+    CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, ChildRuntime hosting, ChildAccess calling,
+            Erasures erasures, Consumer<String> lost) {
+        this.cluster = cluster;
+        this.gate = gate;
+        this.workers = workers;
+        this.hosting = hosting;
+        this.calling = calling;
+        this.erasures = erasures;
+        this.lost = lost;
+    }
 
     @Override
     public void start(@Nullable MemberId before, boolean waits) throws InterruptedException {

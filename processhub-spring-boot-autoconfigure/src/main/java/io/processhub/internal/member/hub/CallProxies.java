@@ -49,9 +49,18 @@ import org.springframework.util.function.SingletonSupplier;
  * {@link HubRun}, so that a proxy keeps working after the hub is stopped and started
  * again.
  */
-record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
+final class CallProxies implements Hub.Calls {
 
     private static final ChildClient.Signature DELETE = HubCommand.DELETE.signature(void.class);
+
+    private final LocalHub hub;
+
+    private final ChildTypes types;
+
+    CallProxies(LocalHub hub, ChildTypes types) {
+        this.hub = hub;
+        this.types = types;
+    }
 
     @Override
     public <R extends @Nullable Object> CompletableFuture<R> ask(ChildKey key, Object message, Class<R> reply,

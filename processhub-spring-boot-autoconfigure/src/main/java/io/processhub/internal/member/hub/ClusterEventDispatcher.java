@@ -20,10 +20,45 @@ import io.processhub.internal.member.routing.ChildAccess;
 import io.processhub.internal.member.view.HubView;
 
 /** Routes the messages and membership changes of the cluster. Never blocks. */
-record ClusterEventDispatcher(HubView view, OperatorCommandRouter operatorCommands, StallReports stalls,
-        ChildRuntime hosting, ChildAccess calling, StateMaintenance states, SourceRefreshes refreshes,
-        CallerUpdates callers, Erasures erasures, AddressWatch address,
-        Consumer<String> lost) implements Cluster.Listener {
+final class ClusterEventDispatcher implements Cluster.Listener {
+
+    private final HubView view;
+
+    private final OperatorCommandRouter operatorCommands;
+
+    private final StallReports stalls;
+
+    private final ChildRuntime hosting;
+
+    private final ChildAccess calling;
+
+    private final StateMaintenance states;
+
+    private final SourceRefreshes refreshes;
+
+    private final CallerUpdates callers;
+
+    private final Erasures erasures;
+
+    private final AddressWatch address;
+
+    private final Consumer<String> lost;
+
+    ClusterEventDispatcher(HubView view, OperatorCommandRouter operatorCommands, StallReports stalls,
+            ChildRuntime hosting, ChildAccess calling, StateMaintenance states, SourceRefreshes refreshes,
+            CallerUpdates callers, Erasures erasures, AddressWatch address, Consumer<String> lost) {
+        this.view = view;
+        this.operatorCommands = operatorCommands;
+        this.stalls = stalls;
+        this.hosting = hosting;
+        this.calling = calling;
+        this.states = states;
+        this.refreshes = refreshes;
+        this.callers = callers;
+        this.erasures = erasures;
+        this.address = address;
+        this.lost = lost;
+    }
 
     @Override
     public void anyNodeChanged(String self, List<String> nodes) {

@@ -34,16 +34,40 @@ import io.processhub.internal.support.background.WorkKind;
 
 /**
  * Connects an erasure to the parts of a running member.
- *
- * @param firstNode the member's node when the erasure began, or an empty text
  */
-record ErasingMember(HubRun run, ChildTypes types, Cluster cluster, StatementLimit statements,
-        String firstNode) implements ErasureHost {
+final class ErasingMember implements ErasureHost {
 
     private static final WorkKind ERASURE = WorkKind.of("erasure", 4, 50);
 
     /** Outlasts an activation and a deletion on a slow database. */
     private static final Duration DELETE_TIMEOUT = Duration.ofMinutes(1);
+
+    private final HubRun run;
+
+    private final ChildTypes types;
+
+    private final Cluster cluster;
+
+    private final StatementLimit statements;
+
+    private final String firstNode;
+
+    /**
+     * Create an instance.
+     * @param firstNode the member's node when the erasure began, or an empty text
+     */
+    ErasingMember(HubRun run, ChildTypes types, Cluster cluster, StatementLimit statements, String firstNode) {
+        this.run = run;
+        this.types = types;
+        this.cluster = cluster;
+        this.statements = statements;
+        this.firstNode = firstNode;
+    }
+
+    @Override
+    public StatementLimit statements() {
+        return this.statements;
+    }
 
     @Override
     public void requireChanges() {

@@ -12,8 +12,19 @@ import org.springframework.context.event.SmartApplicationListener;
  * itself listened to several types, any event would make Spring create it, and the hub
  * with it. Another thread that does so can deadlock with the application's startup.
  */
-public record StartupListener(int order, Consumer<ApplicationEvent> action,
-        List<Class<?>> types) implements SmartApplicationListener {
+public final class StartupListener implements SmartApplicationListener {
+
+    private final int order;
+
+    private final Consumer<ApplicationEvent> action;
+
+    private final List<Class<?>> types;
+
+    public StartupListener(int order, Consumer<ApplicationEvent> action, List<Class<?>> types) {
+        this.order = order;
+        this.action = action;
+        this.types = types;
+    }
 
     /** Register an action for events that have exactly one of the given types. */
     public static void add(ConfigurableApplicationContext context, int order, Consumer<ApplicationEvent> action,

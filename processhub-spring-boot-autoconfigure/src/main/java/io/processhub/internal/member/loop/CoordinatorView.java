@@ -23,8 +23,39 @@ import io.processhub.internal.member.view.HubView;
 import org.jspecify.annotations.Nullable;
 
 /** A worker's coordinator, as seen from outside its event loop. */
-public record CoordinatorView(HubCoordinator coordinator, HubLoop loop, Ownership ownership,
-        VoterFile voterFile) implements HubView {
+public final class CoordinatorView implements HubView {
+
+    private final HubCoordinator coordinator;
+
+    private final HubLoop loop;
+
+    private final Ownership ownership;
+
+    private final VoterFile voterFile;
+
+    public CoordinatorView(HubCoordinator coordinator, HubLoop loop, Ownership ownership, VoterFile voterFile) {
+        this.coordinator = coordinator;
+        this.loop = loop;
+        this.ownership = ownership;
+        this.voterFile = voterFile;
+    }
+
+    public HubCoordinator coordinator() {
+        return this.coordinator;
+    }
+
+    public HubLoop loop() {
+        return this.loop;
+    }
+
+    @Override
+    public Ownership ownership() {
+        return this.ownership;
+    }
+
+    public VoterFile voterFile() {
+        return this.voterFile;
+    }
 
     public static CoordinatorView of(HubSetup setup, Member self, InstantSource clock, long firstNumber) {
         RegistryView records = new RegistryView();

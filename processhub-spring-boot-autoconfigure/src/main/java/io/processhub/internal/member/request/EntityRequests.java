@@ -37,10 +37,43 @@ import io.processhub.internal.support.thread.Threads;
 /**
  * Activates entities, and applies the requests for a child to an entity. Thread-safe.
  */
-public record EntityRequests(ChildLocator locator, RequestSubmitter requests, LocalRanges ranges,
-        EntityDirectory directory, Reactivation reactivation, EntityStarts starts) {
+public final class EntityRequests {
 
     private static final Executor THREADS = Threads.virtual("processhub-answer")::start;
+
+    private final ChildLocator locator;
+
+    private final RequestSubmitter requests;
+
+    private final LocalRanges ranges;
+
+    private final EntityDirectory directory;
+
+    private final Reactivation reactivation;
+
+    private final EntityStarts starts;
+
+    public EntityRequests(ChildLocator locator, RequestSubmitter requests, LocalRanges ranges,
+            EntityDirectory directory, Reactivation reactivation, EntityStarts starts) {
+        this.locator = locator;
+        this.requests = requests;
+        this.ranges = ranges;
+        this.directory = directory;
+        this.reactivation = reactivation;
+        this.starts = starts;
+    }
+
+    public ChildLocator locator() {
+        return this.locator;
+    }
+
+    public LocalRanges ranges() {
+        return this.ranges;
+    }
+
+    public EntityDirectory directory() {
+        return this.directory;
+    }
 
     /**
      * Activate an entity for a call that has arrived here, unless another member is known

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -16,10 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Requests the claim under which an entity can be activated. Thread-safe.
- *
- * @param starts the requests in flight, which the entities of a range share
  */
-public record EntityStarts(RequestSubmitter requests, Map<ChildKey, CompletableFuture<StartResult>> starts) {
+public final class EntityStarts {
+
+    private final RequestSubmitter requests;
+
+    /** The requests in flight, which the entities of a range share. */
+    private final Map<ChildKey, CompletableFuture<StartResult>> starts = new ConcurrentHashMap<>();
+
+    public EntityStarts(RequestSubmitter requests) {
+        this.requests = requests;
+    }
 
     /**
      * Start the range of an entity.

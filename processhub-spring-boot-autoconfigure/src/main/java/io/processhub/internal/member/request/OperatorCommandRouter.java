@@ -18,15 +18,41 @@ import org.slf4j.Logger;
 /**
  * Routes an operator command to the member that it targets, and logs who requested it.
  * Thread-safe.
- *
- * @param members supplies the current members
- * @param local executes a command on this member
- * @param executor runs commands received from other members, which may block briefly
  */
-public record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>> members, RequestGate gate,
-        Cluster cluster, ObjDoubleConsumer<Operate.Operation> local, Executor executor) {
+public final class OperatorCommandRouter {
 
     private static final Logger log = EscapingLogger.of(OperatorCommandRouter.class);
+
+    private final String hubId;
+
+    private final MemberId self;
+
+    private final Supplier<List<Member>> members;
+
+    private final RequestGate gate;
+
+    private final Cluster cluster;
+
+    private final ObjDoubleConsumer<Operate.Operation> local;
+
+    private final Executor executor;
+
+    /**
+     * Create an instance.
+     * @param members supplies the current members
+     * @param local executes a command on this member
+     * @param executor runs commands received from other members, which may block briefly
+     */
+    public OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>> members, RequestGate gate,
+            Cluster cluster, ObjDoubleConsumer<Operate.Operation> local, Executor executor) {
+        this.hubId = hubId;
+        this.self = self;
+        this.members = members;
+        this.gate = gate;
+        this.cluster = cluster;
+        this.local = local;
+        this.executor = executor;
+    }
 
     /** Log an action and who requested it. */
     public static void logRequest(String hubId, String what) {

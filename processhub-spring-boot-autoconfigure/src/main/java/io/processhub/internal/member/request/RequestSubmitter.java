@@ -42,12 +42,8 @@ import org.slf4j.Logger;
 
 /**
  * Validates the application's requests and posts them to the hub's loop. Thread-safe.
- *
- * @param moves the pending moves, whose result is the reason for a failure, if any
  */
-public record RequestSubmitter(String hubId, RequestGate gate, ChildTypes types, HubStores stores, RegistryView view,
-        Consumer<CoordinatorInput> loop, PendingFutures<StartResult> starts, PendingFutures<StopResult> stops,
-        PendingFutures<UpdateResult> updates, PendingFutures<Optional<String>> moves) {
+public final class RequestSubmitter {
 
     public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -62,14 +58,63 @@ public record RequestSubmitter(String hubId, RequestGate gate, ChildTypes types,
 
     private static final Logger log = EscapingLogger.of(RequestSubmitter.class);
 
+    private final String hubId;
+
+    private final RequestGate gate;
+
+    private final ChildTypes types;
+
+    private final HubStores stores;
+
+    private final RegistryView view;
+
+    private final Consumer<CoordinatorInput> loop;
+
+    private final PendingFutures<StartResult> starts;
+
+    private final PendingFutures<StopResult> stops;
+
+    private final PendingFutures<UpdateResult> updates;
+
+    /** The pending moves, whose result is the reason for a failure, if any. */
+    private final PendingFutures<Optional<String>> moves;
+
     /**
      * Create an instance without pending requests.
      * @param executor completes the futures, and so runs the callers' callbacks
      */
     public RequestSubmitter(String hubId, RequestGate gate, ChildTypes types, HubStores stores, RegistryView view,
             Executor executor, Consumer<CoordinatorInput> loop) {
-        this(hubId, gate, types, stores, view, loop, new PendingFutures<>(executor), new PendingFutures<>(executor),
-                new PendingFutures<>(executor), new PendingFutures<>(executor));
+        this.hubId = hubId;
+        this.gate = gate;
+        this.types = types;
+        this.stores = stores;
+        this.view = view;
+        this.loop = loop;
+        this.starts = new PendingFutures<>(executor);
+        this.stops = new PendingFutures<>(executor);
+        this.updates = new PendingFutures<>(executor);
+        this.moves = new PendingFutures<>(executor);
+    }
+
+    String hubId() {
+        return this.hubId;
+    }
+
+    public PendingFutures<StartResult> starts() {
+        return this.starts;
+    }
+
+    public PendingFutures<StopResult> stops() {
+        return this.stops;
+    }
+
+    public PendingFutures<UpdateResult> updates() {
+        return this.updates;
+    }
+
+    public PendingFutures<Optional<String>> moves() {
+        return this.moves;
     }
 
     public void failAll(RuntimeException reason) {

@@ -33,11 +33,35 @@ import org.jspecify.annotations.Nullable;
  * place of their ranges, so its lookups may wait for other members. Without a quorum, or
  * after the hub has stopped, the status of local children is no longer written to the
  * registry, so it is derived from their threads instead. Thread-safe.
- *
- * @param upToDate whether the status of local children is being written to the registry
  */
-public record StatusOverlayRegistry(MemberId self, RegistryView view, SortedRecords sorted, ChildThreads threads,
-        EntityRequests entities, BooleanSupplier upToDate) implements Hub.Registry {
+public final class StatusOverlayRegistry implements Hub.Registry {
+
+    private final MemberId self;
+
+    private final RegistryView view;
+
+    private final SortedRecords sorted;
+
+    private final ChildThreads threads;
+
+    private final EntityRequests entities;
+
+    private final BooleanSupplier upToDate;
+
+    /**
+     * Create an instance.
+     * @param upToDate whether the status of local children is being written to the
+     * registry
+     */
+    public StatusOverlayRegistry(MemberId self, RegistryView view, SortedRecords sorted, ChildThreads threads,
+            EntityRequests entities, BooleanSupplier upToDate) {
+        this.self = self;
+        this.view = view;
+        this.sorted = sorted;
+        this.threads = threads;
+        this.entities = entities;
+        this.upToDate = upToDate;
+    }
 
     /**
      * Return the record of a child, even a stopped one, or {@code null} if none exists.

@@ -1,7 +1,5 @@
 package io.processhub.internal.member.routing;
 
-import java.util.concurrent.ConcurrentHashMap;
-
 import io.processhub.internal.execution.call.HubCalls;
 import io.processhub.internal.execution.progress.ProgressBoard;
 import io.processhub.internal.execution.query.WatchNotifications;
@@ -18,7 +16,7 @@ public record ChildAccess(HubCalls calls, EntityStarts starts, ProgressBoard pro
         WatchNotifications notifications) {
 
     public static ChildAccess of(HubSetup setup, MemberContext member) {
-        EntityStarts starts = new EntityStarts(member.requests(), new ConcurrentHashMap<>());
+        EntityStarts starts = new EntityStarts(member.requests());
         HubCalls calls = new HubCalls(setup.hubId(), new MemberRoutes(setup, member, starts), setup.types().json(),
                 setup.cluster(), member.executor(), member.gate()::requireCalls, setup.observer(), member.firstNumber(),
                 setup.execution().maxQueuedBytes());

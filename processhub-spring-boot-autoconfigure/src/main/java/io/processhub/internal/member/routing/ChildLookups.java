@@ -24,9 +24,21 @@ import org.jspecify.annotations.Nullable;
  * The application's lookups. They never report that a child does not exist merely because
  * this member has not learned of it. Thread-safe.
  */
-public record ChildLookups(String hubId, MemberContext member, Hub.Registry known) implements Hub.Registry {
+public final class ChildLookups implements Hub.Registry {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final String hubId;
+
+    private final MemberContext member;
+
+    private final Hub.Registry known;
+
+    public ChildLookups(String hubId, MemberContext member, Hub.Registry known) {
+        this.hubId = hubId;
+        this.member = member;
+        this.known = known;
+    }
 
     /** Wait for a registry that is being loaded, and throw if there is none. */
     private Hub.Registry loaded() {

@@ -21,7 +21,19 @@ import io.processhub.internal.storage.store.TransactionalStore;
 import org.jspecify.annotations.Nullable;
 
 /** Locates children for the calls of this member. Thread-safe. */
-record MemberRoutes(HubSetup setup, MemberContext member, EntityStarts starts) implements CallRoutes {
+final class MemberRoutes implements CallRoutes {
+
+    private final HubSetup setup;
+
+    private final MemberContext member;
+
+    private final EntityStarts starts;
+
+    MemberRoutes(HubSetup setup, MemberContext member, EntityStarts starts) {
+        this.setup = setup;
+        this.member = member;
+        this.starts = starts;
+    }
 
     @Override
     public MemberId self() {

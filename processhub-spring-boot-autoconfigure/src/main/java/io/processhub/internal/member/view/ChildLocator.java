@@ -28,7 +28,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * Looks up where a child is, where it would be activated, or how it ended. Thread-safe.
  */
-public record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gate) implements Receivers.Locator {
+public final class ChildLocator implements Receivers.Locator {
+
+    private final MemberId self;
+
+    private final HubView hub;
+
+    private final RegistryMap map;
+
+    private final RequestGate gate;
+
+    public ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gate) {
+        this.self = self;
+        this.hub = hub;
+        this.map = map;
+        this.gate = gate;
+    }
+
+    public HubView hub() {
+        return this.hub;
+    }
+
+    public RequestGate gate() {
+        return this.gate;
+    }
 
     public @Nullable MemberId activatingMember(ChildKey key) {
         if (!EntityKeys.isEntity(key) || !this.hub.quorum().held()) {

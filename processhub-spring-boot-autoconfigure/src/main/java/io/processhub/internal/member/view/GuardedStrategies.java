@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  * returned, so that children and the hub can still start. Methods that compute owners
  * propagate failures to the caller.
  */
-public record GuardedStrategies(EffectiveSettings settings) implements DelegatingDistribution, RedundancyStrategy {
+public final class GuardedStrategies implements DelegatingDistribution, RedundancyStrategy {
 
     private static final Logger log = EscapingLogger.of(GuardedStrategies.class);
 
@@ -36,6 +36,12 @@ public record GuardedStrategies(EffectiveSettings settings) implements Delegatin
     private static final StrategyGuard ROLES = guard("redundancy", "assuming one active replica and no role callbacks");
 
     private static final StrategyGuard MOVES = guard("migration", "a drain does not wait for running work");
+
+    private final EffectiveSettings settings;
+
+    public GuardedStrategies(EffectiveSettings settings) {
+        this.settings = settings;
+    }
 
     public static Duration maxDeferTime(MigrationStrategy migration) {
         return MOVES.invoke(migration::maxDeferTime, Duration.ZERO);
