@@ -64,7 +64,13 @@ public final class DirectoryDiscoveryStrategy extends AbstractDiscoveryStrategy 
         }
     }
 
-    public record Factory(MemberDirectory directory) implements DiscoveryStrategyFactory {
+    public static final class Factory implements DiscoveryStrategyFactory {
+
+        private final MemberDirectory directory;
+
+        public Factory(MemberDirectory directory) {
+            this.directory = directory;
+        }
 
         @Override
         public Class<? extends DiscoveryStrategy> getDiscoveryStrategyType() {

@@ -19,18 +19,38 @@ import org.jspecify.annotations.Nullable;
  * Keeps a new member from starting its hubs beside workers that the database shows to be
  * alive, but that it cannot reach. It would run their children a second time or, with an
  * arbiter, inherit their hub when they restart.
- *
- * @param directory the table of members, if members are discovered there
- * @param detectors the rows of the members that use each hub's tables
- * @param maxWait how long discovery may take
  */
-public record LiveMembersBarrier(HazelcastInstance hazelcast, List<HazelcastCluster> hubs,
-        @Nullable DatabaseDirectory directory, List<OtherClusterDetector> detectors, Duration maxWait) {
+public final class LiveMembersBarrier {
 
     /** Allows for several attempts to merge. */
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration INTERVAL = Duration.ofMillis(250);
+
+    private final HazelcastInstance hazelcast;
+
+    private final List<HazelcastCluster> hubs;
+
+    private final @Nullable DatabaseDirectory directory;
+
+    private final List<OtherClusterDetector> detectors;
+
+    private final Duration maxWait;
+
+    /**
+     * Create an instance.
+     * @param directory the table of members, if members are discovered there
+     * @param detectors the rows of the members that use each hub's tables
+     * @param maxWait how long discovery may take
+     */
+    public LiveMembersBarrier(HazelcastInstance hazelcast, List<HazelcastCluster> hubs,
+            @Nullable DatabaseDirectory directory, List<OtherClusterDetector> detectors, Duration maxWait) {
+        this.hazelcast = hazelcast;
+        this.hubs = hubs;
+        this.directory = directory;
+        this.detectors = detectors;
+        this.maxWait = maxWait;
+    }
 
     /**
      * Wait until this member has joined a running hub, or no worker runs elsewhere.

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  * waiting member <em>hides</em> (it closes incoming connections) unless its own cluster
  * outnumbers the mismatching peers.
  */
-public record TlsBarrier(MemberTls tls, HazelcastInstance hazelcast, List<HazelcastCluster> hubs) {
+public final class TlsBarrier {
 
     private static final Logger log = EscapingLogger.of(TlsBarrier.class);
 
@@ -37,6 +37,18 @@ public record TlsBarrier(MemberTls tls, HazelcastInstance hazelcast, List<Hazelc
 
     /** The mean time between two attempts. It varies, so that one side wins a tie. */
     private static final int RETRY_MILLIS = 1000;
+
+    private final MemberTls tls;
+
+    private final HazelcastInstance hazelcast;
+
+    private final List<HazelcastCluster> hubs;
+
+    public TlsBarrier(MemberTls tls, HazelcastInstance hazelcast, List<HazelcastCluster> hubs) {
+        this.tls = tls;
+        this.hazelcast = hazelcast;
+        this.hubs = hubs;
+    }
 
     /**
      * Wait, without a timeout, until this member may start its hubs.

@@ -41,7 +41,13 @@ public final class LifecycleListeners {
         }
     }
 
-    private record GuardedListener(LifecycleListener listener) implements LifecycleListener {
+    private static final class GuardedListener implements LifecycleListener {
+
+        private final LifecycleListener listener;
+
+        GuardedListener(LifecycleListener listener) {
+            this.listener = listener;
+        }
 
         @Override
         public void stateChanged(LifecycleEvent event) {

@@ -172,8 +172,19 @@ public final class MapMergeService implements ClusterStateListener {
 
     }
 
-    private record Merges(NodeEngine node, Runnable hubs,
-            AbstractMergeRunnable<?, ?, ?, ?> application) implements Runnable, Disposable {
+    private static final class Merges implements Runnable, Disposable {
+
+        private final NodeEngine node;
+
+        private final Runnable hubs;
+
+        private final AbstractMergeRunnable<?, ?, ?, ?> application;
+
+        Merges(NodeEngine node, Runnable hubs, AbstractMergeRunnable<?, ?, ?, ?> application) {
+            this.node = node;
+            this.hubs = hubs;
+            this.application = application;
+        }
 
         @Override
         public void run() {

@@ -12,11 +12,8 @@ import io.processhub.internal.hazelcast.bridge.Receipts;
  * The two queues of messages for one Hazelcast member. Each queue preserves order. Voting
  * messages have their own queue, so that a lease cannot expire while its renewal waits
  * behind registry updates.
- *
- * @param votes the queue for messages about leases and grants
- * @param others the queue for all other messages
  */
-record DeliveryQueues(DeliveryQueue votes, DeliveryQueue others) {
+final class DeliveryQueues {
 
     /**
      * How long unacknowledged voting messages delay the next ones. It is shorter than a
@@ -29,6 +26,24 @@ record DeliveryQueues(DeliveryQueue votes, DeliveryQueue others) {
      * typical pause of a busy JVM.
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final DeliveryQueue votes;
+
+    private final DeliveryQueue others;
+
+    /**
+     * Create an instance.
+     * @param votes the queue for messages about leases and grants
+     * @param others the queue for all other messages
+     */
+    DeliveryQueues(DeliveryQueue votes, DeliveryQueue others) {
+        this.votes = votes;
+        this.others = others;
+    }
+
+    DeliveryQueue others() {
+        return this.others;
+    }
 
     /**
      * Sends a batch of outgoing messages over the network to another Hazelcast member.

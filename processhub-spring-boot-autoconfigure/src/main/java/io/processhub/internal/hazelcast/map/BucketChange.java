@@ -13,16 +13,29 @@ import org.jspecify.annotations.Nullable;
 /**
  * The registry records to write to the database or delete from it when a
  * {@link RegistryBucket} is replaced with a new version.
- *
- * @param replaced the previous versions of the written records
- * @param deleted the deleted records, with their last values
  */
-record BucketChange(List<ChildRecord> written, Map<ChildKey, ChildRecord> replaced, List<ChildRecord> deleted) {
+final class BucketChange {
 
     static final BucketChange NONE = new BucketChange();
 
-    BucketChange() {
-        this(new ArrayList<>(1), new HashMap<>(0), new ArrayList<>(0));
+    private final List<ChildRecord> written = new ArrayList<>(1);
+
+    /** The previous versions of the written records. */
+    private final Map<ChildKey, ChildRecord> replaced = new HashMap<>(0);
+
+    /** The deleted records, with their last values. */
+    private final List<ChildRecord> deleted = new ArrayList<>(0);
+
+    List<ChildRecord> written() {
+        return this.written;
+    }
+
+    Map<ChildKey, ChildRecord> replaced() {
+        return this.replaced;
+    }
+
+    List<ChildRecord> deleted() {
+        return this.deleted;
     }
 
     /**

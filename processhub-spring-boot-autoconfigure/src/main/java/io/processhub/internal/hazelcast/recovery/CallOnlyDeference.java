@@ -13,10 +13,22 @@ import io.processhub.internal.hazelcast.bridge.MemberNode;
  * therefore leaves that to the workers' {@link RemovalRelay} for as long as it reaches
  * one.
  */
-record CallOnlyDeference(MemberNode node, Contacts contacts, Duration heartbeatInterval) implements Runnable {
+final class CallOnlyDeference implements Runnable {
 
     /** A live member accepts a new connection sooner. */
     private static final Duration RECONNECT_TIME = Duration.ofMillis(400);
+
+    private final MemberNode node;
+
+    private final Contacts contacts;
+
+    private final Duration heartbeatInterval;
+
+    CallOnlyDeference(MemberNode node, Contacts contacts, Duration heartbeatInterval) {
+        this.node = node;
+        this.contacts = contacts;
+        this.heartbeatInterval = heartbeatInterval;
+    }
 
     /** Turn off Hazelcast's own reaction to failed connections. */
     static void configure(Config config) {

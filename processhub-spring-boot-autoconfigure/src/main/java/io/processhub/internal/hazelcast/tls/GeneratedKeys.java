@@ -105,7 +105,13 @@ public final class GeneratedKeys implements Supplier<TlsContext> {
         return Base64.getEncoder().encodeToString(certificate.getEncoded());
     }
 
-    private record PinnedCertificates(Predicate<String> trusted) implements X509TrustManager {
+    private static final class PinnedCertificates implements X509TrustManager {
+
+        private final Predicate<String> trusted;
+
+        PinnedCertificates(Predicate<String> trusted) {
+            this.trusted = trusted;
+        }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {

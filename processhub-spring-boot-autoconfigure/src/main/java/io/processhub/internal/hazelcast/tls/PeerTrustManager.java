@@ -21,13 +21,18 @@ import org.springframework.util.PatternMatchUtils;
  * Accepts a peer if the bundle's truststore trusts its certificate, and the certificate
  * is currently valid and has an allowed name.
  */
-record PeerTrustManager(X509TrustManager truststore, List<String> allowedNames) implements X509TrustManager {
+final class PeerTrustManager implements X509TrustManager {
 
     /** The types of the subject alternative names that count: DNS names and URIs. */
     private static final Set<Integer> NAME_TYPES = Set.of(2, 6);
 
-    PeerTrustManager {
-        allowedNames = allowedNames.stream().map(PeerTrustManager::normalize).toList();
+    private final X509TrustManager truststore;
+
+    private final List<String> allowedNames;
+
+    PeerTrustManager(X509TrustManager truststore, List<String> allowedNames) {
+        this.truststore = truststore;
+        this.allowedNames = allowedNames.stream().map(PeerTrustManager::normalize).toList();
     }
 
     @Override

@@ -35,10 +35,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 /**
  * Names, creates and checks the hub's tables. They are always created together, by one
  * script for each vendor.
- *
- * @param prefix the prefix of the table names, optionally qualified with a schema
  */
-public record DurableTables(String prefix) {
+public final class DurableTables {
 
     /** The default table prefix. */
     public static final String PREFIX = "PROCESSHUB_";
@@ -57,14 +55,21 @@ public record DurableTables(String prefix) {
     /** Matches the start of a name in a script. An index name must not have a schema. */
     private static final Pattern PREFIXED_NAME = Pattern.compile("(index if not exists )?" + PREFIX);
 
+    private final String prefix;
+
     /**
      * Create the table names for a prefix.
-     * @throws IllegalArgumentException if the prefix is not a plain SQL identifier,
-     * optionally qualified with a schema
+     * @param prefix the prefix of the table names, optionally qualified with a schema
+     * @throws IllegalArgumentException if the prefix is not a plain SQL identifier
      */
-    public DurableTables {
+    public DurableTables(String prefix) {
         Values.check(NAME.matcher(prefix).matches(), "table-prefix", prefix,
                 "letters, digits and _, optionally preceded by a schema name and a dot");
+        this.prefix = prefix;
+    }
+
+    public String prefix() {
+        return this.prefix;
     }
 
     String children() {

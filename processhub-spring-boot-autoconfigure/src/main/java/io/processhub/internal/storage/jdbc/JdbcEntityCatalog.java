@@ -21,11 +21,25 @@ import io.processhub.internal.storage.store.KeyOwners;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the entity table by ranges of its keys, so that every page costs the same. */
-record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId,
-        InstantSource clock) implements EntityCatalog {
+final class JdbcEntityCatalog implements EntityCatalog {
 
     /** How many rows of a type are searched for one with content. */
     private static final int SAMPLE = 500;
+
+    private final SqlExecutor executor;
+
+    private final String table;
+
+    private final String hubId;
+
+    private final InstantSource clock;
+
+    JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, InstantSource clock) {
+        this.executor = executor;
+        this.table = table;
+        this.hubId = hubId;
+        this.clock = clock;
+    }
 
     private Sql select(String content) {
         return new Sql("select child_key, " + content + ", alarm_at, written_at, last_error from " + this.table

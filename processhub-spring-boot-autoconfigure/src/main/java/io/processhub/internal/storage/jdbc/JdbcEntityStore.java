@@ -33,7 +33,16 @@ import org.jspecify.annotations.Nullable;
  * that checks the epoch and the version, so no lock outlasts a round trip. Several hubs
  * may share the table.
  */
-public record JdbcEntityStore(SqlExecutor executor, EntityTable entities) implements ConditionalEntityStore {
+public final class JdbcEntityStore implements ConditionalEntityStore {
+
+    private final SqlExecutor executor;
+
+    private final EntityTable entities;
+
+    public JdbcEntityStore(SqlExecutor executor, EntityTable entities) {
+        this.executor = executor;
+        this.entities = entities;
+    }
 
     /**
      * Update the entries one by one, because the update count of a statement for several

@@ -14,13 +14,29 @@ import io.processhub.internal.storage.jdbc.session.SqlExecutor;
 /**
  * The rows of one cluster in {@code PROCESSHUB_MEMBER}. Each is rewritten every second,
  * so no write needs to be durable.
- *
- * @param advisory whether the rows only reveal a faulty setup. Their statements then
- * leave the connections to the calls. An in-memory database gets no such rows, because no
- * other process can use it.
  */
-public record JdbcMemberTable(SqlExecutor executor, String table, String cluster,
-        boolean advisory) implements MemberTable {
+public final class JdbcMemberTable implements MemberTable {
+
+    private final SqlExecutor executor;
+
+    private final String table;
+
+    private final String cluster;
+
+    private final boolean advisory;
+
+    /**
+     * Create an instance.
+     * @param advisory whether the rows only reveal a faulty setup. Their statements then
+     * leave the connections to the calls. An in-memory database gets no such rows,
+     * because no other process can use it.
+     */
+    public JdbcMemberTable(SqlExecutor executor, String table, String cluster, boolean advisory) {
+        this.executor = executor;
+        this.table = table;
+        this.cluster = cluster;
+        this.advisory = advisory;
+    }
 
     @Override
     public void write(Entry entry) {

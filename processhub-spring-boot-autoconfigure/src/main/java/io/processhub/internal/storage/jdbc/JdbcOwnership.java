@@ -15,7 +15,16 @@ import io.processhub.internal.storage.jdbc.session.SqlExecutor;
  * The rows in {@code PROCESSHUB_STATE} that identify the tables and the application of
  * each hub. The first member writes them, and they never change.
  */
-public record JdbcOwnership(SqlExecutor executor, String table) {
+public final class JdbcOwnership {
+
+    private final SqlExecutor executor;
+
+    private final String table;
+
+    public JdbcOwnership(SqlExecutor executor, String table) {
+        this.executor = executor;
+        this.table = table;
+    }
 
     /** Return the name of a hub's application, which is the given one if it had none. */
     public String claim(String hubId, String application) {

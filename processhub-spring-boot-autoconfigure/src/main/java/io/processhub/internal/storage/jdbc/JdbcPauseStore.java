@@ -18,13 +18,28 @@ import org.jspecify.annotations.Nullable;
  * them. A row is never updated. Its {@code retry_inbox} is a hash of its group, so that
  * the index of retries finds the pauses of one group.
  */
-record JdbcPauseStore(SqlExecutor executor, String table, String hubId, String queue) implements PauseStore {
+final class JdbcPauseStore implements PauseStore {
 
     private static final List<String> COLUMNS = List.of("slot", "id", "hub_id", "queue", "args", "sent_at", "ready_at",
             "status", "sender", "receiver", "method", "context", "attempts", "due_at", "retry_at", "poll_at",
             "retry_inbox");
 
     private static final String SELECT = "select id, args, sent_at, ready_at from ";
+
+    private final SqlExecutor executor;
+
+    private final String table;
+
+    private final String hubId;
+
+    private final String queue;
+
+    JdbcPauseStore(SqlExecutor executor, String table, String hubId, String queue) {
+        this.executor = executor;
+        this.table = table;
+        this.hubId = hubId;
+        this.queue = queue;
+    }
 
     @Override
     public boolean change(String group, List<Row> added, List<String> removedIds, @Nullable StoredMessage postponed) {

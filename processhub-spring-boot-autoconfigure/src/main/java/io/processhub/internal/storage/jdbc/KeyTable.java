@@ -30,11 +30,35 @@ import io.processhub.internal.support.text.TextDigest;
  * The table of idempotency keys, with one row each. A row's ID is a hash of the child
  * followed by a hash of the key, so the keys of a child are adjacent.
  */
-record KeyTable(String table, String hubId, Duration retention) {
+final class KeyTable {
 
     private static final List<String> COLUMNS = List.of("id", "hub_id", "arguments", "reply", "received_at");
 
     private static final Size PURGE_SIZE = Size.of("KeyTable.PURGE_SIZE", 1000);
+
+    private final String table;
+
+    private final String hubId;
+
+    private final Duration retention;
+
+    KeyTable(String table, String hubId, Duration retention) {
+        this.table = table;
+        this.hubId = hubId;
+        this.retention = retention;
+    }
+
+    String table() {
+        return this.table;
+    }
+
+    String hubId() {
+        return this.hubId;
+    }
+
+    Duration retention() {
+        return this.retention;
+    }
 
     String id(KeyId key) {
         return TextDigest.hex(this.hubId, key.row().value()) + TextDigest.hex(key.key());

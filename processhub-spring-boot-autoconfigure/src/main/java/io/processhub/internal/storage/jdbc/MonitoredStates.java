@@ -10,7 +10,16 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the writes of a state store to a {@link WriteMonitor}. */
-public record MonitoredStates(DurableStates states, WriteMonitor monitor) implements DurableStates {
+public final class MonitoredStates implements DurableStates {
+
+    private final DurableStates states;
+
+    private final WriteMonitor monitor;
+
+    public MonitoredStates(DurableStates states, WriteMonitor monitor) {
+        this.states = states;
+        this.monitor = monitor;
+    }
 
     @Override
     public @Nullable StoredState load(ChildKey key) {

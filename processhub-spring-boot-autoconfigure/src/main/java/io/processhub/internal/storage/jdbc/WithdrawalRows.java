@@ -22,7 +22,19 @@ import io.processhub.internal.support.text.TextDigest;
 import org.jspecify.annotations.Nullable;
 
 /** Discards messages, requests interrupts, and finds the attempts that they affect. */
-record WithdrawalRows(SqlExecutor executor, MessageTable table, InstantSource clock) {
+final class WithdrawalRows {
+
+    private final SqlExecutor executor;
+
+    private final MessageTable table;
+
+    private final InstantSource clock;
+
+    WithdrawalRows(SqlExecutor executor, MessageTable table, InstantSource clock) {
+        this.executor = executor;
+        this.table = table;
+        this.clock = clock;
+    }
 
     private record QueuedRow(String id, @Nullable RowKind kind, long sequence) {
     }

@@ -9,16 +9,38 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state stores of one hub, and the choice between them.
- *
- * @param memory the store of the types that are not durable
- * @param durable the store of the durable types, or {@code null} if the hub has none
  */
-public record HubStores(StateStore memory, @Nullable DurableStateStore durable, Predicate<String> durableTypes) {
+public final class HubStores {
 
     private static final StateQueries NO_QUERIES = (_) -> null;
 
+    private final StateStore memory;
+
+    private final @Nullable DurableStateStore durable;
+
+    private final Predicate<String> durableTypes;
+
+    /**
+     * Create an instance.
+     * @param memory the store of the types that are not durable
+     * @param durable the store of the durable types, or {@code null} if the hub has none
+     */
+    public HubStores(StateStore memory, @Nullable DurableStateStore durable, Predicate<String> durableTypes) {
+        this.memory = memory;
+        this.durable = durable;
+        this.durableTypes = durableTypes;
+    }
+
     public HubStores(StateStore memory) {
         this(memory, null, (_) -> false);
+    }
+
+    public StateStore memory() {
+        return this.memory;
+    }
+
+    public @Nullable DurableStateStore durable() {
+        return this.durable;
     }
 
     /** A state as a claim has found it, and the store for all writes of that claim. */

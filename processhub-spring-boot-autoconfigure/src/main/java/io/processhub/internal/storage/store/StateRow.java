@@ -26,14 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Unless the child is an entity, the map holds a pointer to the row. The pointer also
  * contains the last state that the map had, so one write moves a state to a row. Every
  * later instance follows it, even if its class implements {@code Handover} again.
- *
- * @param key the key of the row
- * @param plain whether the content is plain JSON, as it is for a
- * {@link io.processhub.State}
- * @param initial the content of an ordinary child's row until it is first written
  */
-public record StateRow(StateRows rows, ChildKey child, ChildKey key, boolean plain,
-        byte @Nullable [] initial) implements StateStore {
+public final class StateRow implements StateStore {
 
     /**
      * The content of a row that has been cleared, if no content would mean the initial
@@ -45,6 +39,39 @@ public record StateRow(StateRows rows, ChildKey child, ChildKey key, boolean pla
     private static final byte[] MAGIC = { 0, 'P', 'H', 'M', 'O', 'V', 'E', 1 };
 
     private static final int HEADER = MAGIC.length + Long.BYTES;
+
+    private final StateRows rows;
+
+    private final ChildKey child;
+
+    private final ChildKey key;
+
+    private final boolean plain;
+
+    private final byte @Nullable [] initial;
+
+    /**
+     * Create an instance.
+     * @param key the key of the row
+     * @param plain whether the content is plain JSON, as it is for a
+     * {@link io.processhub.State}
+     * @param initial the content of an ordinary child's row until it is first written
+     */
+    public StateRow(StateRows rows, ChildKey child, ChildKey key, boolean plain, byte @Nullable [] initial) {
+        this.rows = rows;
+        this.child = child;
+        this.key = key;
+        this.plain = plain;
+        this.initial = initial;
+    }
+
+    public ChildKey key() {
+        return this.key;
+    }
+
+    public boolean plain() {
+        return this.plain;
+    }
 
     /**
      * Each start of a child has its own row, so that it does not inherit the state from

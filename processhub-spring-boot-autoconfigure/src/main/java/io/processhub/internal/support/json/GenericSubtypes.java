@@ -56,8 +56,7 @@ final class GenericSubtypes extends StdTypeResolverBuilder {
     @Override
     protected TypeIdResolver idResolver(DatabindContext context, JavaType base, PolymorphicTypeValidator validator,
             Collection<NamedType> subtypes, boolean writing, boolean reading) {
-        return new Resolver(super.idResolver(context, base, validator, subtypes, writing, reading), base,
-                new ConcurrentHashMap<>());
+        return new Resolver(super.idResolver(context, base, validator, subtypes, writing, reading), base);
     }
 
     /** Return the serializer that writes the properties of a class. */
@@ -133,8 +132,18 @@ final class GenericSubtypes extends StdTypeResolverBuilder {
 
     }
 
-    private record Resolver(TypeIdResolver names, JavaType base,
-            Map<Class<?>, JavaType> subtypes) implements TypeIdResolver {
+    private static final class Resolver implements TypeIdResolver {
+
+        private final TypeIdResolver names;
+
+        private final JavaType base;
+
+        private final Map<Class<?>, JavaType> subtypes = new ConcurrentHashMap<>();
+
+        Resolver(TypeIdResolver names, JavaType base) {
+            this.names = names;
+            this.base = base;
+        }
 
         JavaType specialize(TypeFactory factory, JavaType subtype) {
             return this.subtypes.computeIfAbsent(subtype.getRawClass(), (type) -> {

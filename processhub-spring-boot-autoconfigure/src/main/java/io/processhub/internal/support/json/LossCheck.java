@@ -41,10 +41,30 @@ final class LossCheck {
 
     /**
      * Collects the properties that a read has skipped, with their classes.
-     *
-     * @param nulls the names of those whose value is null, which is no loss of data
      */
-    record Unread(Set<Map.Entry<Class<?>, String>> properties, Set<String> nulls) {
+    static final class Unread {
+
+        private final Set<Map.Entry<Class<?>, String>> properties;
+
+        private final Set<String> nulls;
+
+        /**
+         * Create an instance.
+         * @param nulls the names of those whose value is null, which is no loss of data
+         */
+        Unread(Set<Map.Entry<Class<?>, String>> properties, Set<String> nulls) {
+            this.properties = properties;
+            this.nulls = nulls;
+        }
+
+        Set<Map.Entry<Class<?>, String>> properties() {
+            return this.properties;
+        }
+
+        Set<String> nulls() {
+            return this.nulls;
+        }
+
     }
 
     LossCheck(JsonMapper mapper, JsonMapper stored) {

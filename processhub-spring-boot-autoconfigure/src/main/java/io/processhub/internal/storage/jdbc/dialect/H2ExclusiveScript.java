@@ -16,11 +16,17 @@ import org.springframework.jdbc.datasource.init.DatabasePopulator;
  * table without keeping it locked. It would otherwise lose concurrent writes, or the
  * whole table if two sessions alter it.
  */
-record H2ExclusiveScript(DatabasePopulator script) implements DatabasePopulator {
+final class H2ExclusiveScript implements DatabasePopulator {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration PAUSE = Duration.ofMillis(20);
+
+    private final DatabasePopulator script;
+
+    H2ExclusiveScript(DatabasePopulator script) {
+        this.script = script;
+    }
 
     @Override
     public void populate(Connection connection) throws SQLException {

@@ -17,10 +17,16 @@ import io.processhub.internal.support.text.TextDigest;
  * message's slot. Its position is in {@code poll_at} if it has no delay, and otherwise in
  * {@code retry_at}.
  */
-record RestoreMarkers(String table) {
+final class RestoreMarkers {
 
     private static final List<String> COLUMNS = List.of("slot", "id", "hub_id", "method", "queue", "ready_at", "inbox",
             "poll_at", "retry_at", "status", "sender", "receiver", "args", "context", "attempts", "sent_at", "due_at");
+
+    private final String table;
+
+    RestoreMarkers(String table) {
+        this.table = table;
+    }
 
     /** Return the inbox or queue that has the markers of the given one. */
     static String nameFor(String name) {

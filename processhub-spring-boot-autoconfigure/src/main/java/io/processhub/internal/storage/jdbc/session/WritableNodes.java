@@ -16,11 +16,20 @@ import org.slf4j.Logger;
 import org.springframework.jdbc.support.JdbcUtils;
 
 /** Finds out which nodes of a multi-primary database the hub's connections reach. */
-public record WritableNodes(DataSource database, SqlExecutor executor) {
+public final class WritableNodes {
 
     private static final Logger log = EscapingLogger.of(WritableNodes.class);
 
     private static final int SAMPLES = 8;
+
+    private final DataSource database;
+
+    private final SqlExecutor executor;
+
+    public WritableNodes(DataSource database, SqlExecutor executor) {
+        this.database = database;
+        this.executor = executor;
+    }
 
     /** Return the node of one connection, or {@code null} on another kind of database. */
     public @Nullable String current() {
