@@ -15,7 +15,13 @@ import org.springframework.util.ClassUtils;
  * Isolates a Hazelcast member that the application configures itself and that its hub
  * uses. Instances that the application starts programmatically are not affected.
  */
-record IsolatedHazelcast(String clusterName) implements BeanPostProcessor {
+final class IsolatedHazelcast implements BeanPostProcessor {
+
+    private final String clusterName;
+
+    IsolatedHazelcast(String clusterName) {
+        this.clusterName = clusterName;
+    }
 
     static void addTo(ConfigurableListableBeanFactory beans, String clusterName) {
         IsolatedHazelcast alone = new IsolatedHazelcast(clusterName);

@@ -31,7 +31,7 @@ import org.springframework.core.env.StandardEnvironment;
  * configuration files and environment variables, but not the test's own properties or
  * system properties.
  */
-record IsolatedHubSettings(ConfigurableEnvironment environment) implements BeanDefinitionRegistryPostProcessor {
+final class IsolatedHubSettings implements BeanDefinitionRegistryPostProcessor {
 
     private static final String NAME = "processhub-alone";
 
@@ -41,6 +41,12 @@ record IsolatedHubSettings(ConfigurableEnvironment environment) implements BeanD
     /** Matches the quorum sizes, which must be 1 because no other member will join. */
     private static final Pattern SIZE = Pattern.compile("processhub\\.(hubs\\.[^.]+\\.)?partition-tolerance\\."
             + "(static-quorum\\.quorum-size|majority-quorum\\.initial-cluster-size)");
+
+    private final ConfigurableEnvironment environment;
+
+    IsolatedHubSettings(ConfigurableEnvironment environment) {
+        this.environment = environment;
+    }
 
     /** Add the properties before any condition or bean reads them. */
     @Override

@@ -11,14 +11,36 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The context of a child in a {@link ChildTestKit}, which sleeps on a simulated clock.
- *
- * @param delegate the context of the running child
- * @param time the simulated clock, or {@code null} to sleep in real time
- * @param onCheckpoint receives each accepted checkpoint or saved state
- * @param heartbeats counts the heartbeats
  */
-record TimedContext(ChildContext<@Nullable Object> delegate, @Nullable ManualTime time, Consumer<Object> onCheckpoint,
-        AtomicInteger heartbeats) implements ForwardingContext {
+final class TimedContext implements ForwardingContext {
+
+    private final ChildContext<@Nullable Object> delegate;
+
+    private final @Nullable ManualTime time;
+
+    private final Consumer<Object> onCheckpoint;
+
+    private final AtomicInteger heartbeats;
+
+    /**
+     * Create an instance.
+     * @param delegate the context of the running child
+     * @param time the simulated clock, or {@code null} to sleep in real time
+     * @param onCheckpoint receives each accepted checkpoint or saved state
+     * @param heartbeats counts the heartbeats
+     */
+    TimedContext(ChildContext<@Nullable Object> delegate, @Nullable ManualTime time, Consumer<Object> onCheckpoint,
+            AtomicInteger heartbeats) {
+        this.delegate = delegate;
+        this.time = time;
+        this.onCheckpoint = onCheckpoint;
+        this.heartbeats = heartbeats;
+    }
+
+    @Override
+    public ChildContext<@Nullable Object> delegate() {
+        return this.delegate;
+    }
 
     @Override
     public void checkpoint(Object state) {

@@ -19,9 +19,15 @@ import org.springframework.context.event.EventListener;
  * Publishes operator actions, including rejected ones, as audit events with types such as
  * {@code PROCESSHUB_STOP}.
  */
-public record AuditTrail(ApplicationEventPublisher publisher) {
+public final class AuditTrail {
 
     private static final String ANONYMOUS = "anonymous";
+
+    private final ApplicationEventPublisher publisher;
+
+    public AuditTrail(ApplicationEventPublisher publisher) {
+        this.publisher = publisher;
+    }
 
     public void write(SecurityContext context, ActionRequest request, WebEndpointResponse<Object> answer) {
         String operation = request.operation();

@@ -23,12 +23,8 @@ import org.springframework.util.MimeType;
  * The dashboard's path segment takes the place of a hub ID. It contains {@code @}, which
  * a hub ID cannot, so it never hides a hub. The page is also served at {@value #ALIAS},
  * unless a hub has that ID.
- *
- * @param hubs the IDs of the application's hubs
- * @param writable whether the endpoint's access is unrestricted
- * @param headers adds headers to the current response
  */
-public record Dashboard(List<String> hubs, boolean writable, Headers headers) {
+public final class Dashboard {
 
     static final String SEGMENT = "@dashboard";
 
@@ -47,6 +43,24 @@ public record Dashboard(List<String> hubs, boolean writable, Headers headers) {
     private static final Pattern FILE = Pattern.compile("[a-z-]+\\.(js|css)");
 
     private static final Map<String, String> TYPES = Map.of("js", "text/javascript", "css", "text/css");
+
+    private final List<String> hubs;
+
+    private final boolean writable;
+
+    private final Headers headers;
+
+    /**
+     * Create an instance.
+     * @param hubs the IDs of the application's hubs
+     * @param writable whether the endpoint's access is unrestricted
+     * @param headers adds headers to the current response
+     */
+    public Dashboard(List<String> hubs, boolean writable, Headers headers) {
+        this.hubs = List.copyOf(hubs);
+        this.writable = writable;
+        this.headers = headers;
+    }
 
     /**
      * What the page needs to know before it shows a hub.
@@ -68,10 +82,6 @@ public record Dashboard(List<String> hubs, boolean writable, Headers headers) {
 
         void add(boolean csrfToken);
 
-    }
-
-    public Dashboard {
-        hubs = List.copyOf(hubs);
     }
 
     /** Return whether the first path segment is the dashboard's. */

@@ -13,14 +13,24 @@ import org.springframework.core.env.Environment;
 
 /**
  * Logs the port and path of the dashboard when the application is ready.
- *
- * @param endpointPath supplies the endpoint's path, or {@code null} if it is not exposed
- * on the web
  */
-public record DashboardLocationLogger(Dashboard dashboard,
-        Supplier<@Nullable String> endpointPath) implements ApplicationListener<ApplicationReadyEvent> {
+public final class DashboardLocationLogger implements ApplicationListener<ApplicationReadyEvent> {
 
     private static final Logger log = EscapingLogger.of(DashboardLocationLogger.class);
+
+    private final Dashboard dashboard;
+
+    private final Supplier<@Nullable String> endpointPath;
+
+    /**
+     * Create an instance.
+     * @param endpointPath supplies the endpoint's path, or {@code null} if it is not
+     * exposed on the web
+     */
+    public DashboardLocationLogger(Dashboard dashboard, Supplier<@Nullable String> endpointPath) {
+        this.dashboard = dashboard;
+        this.endpointPath = endpointPath;
+    }
 
     @Override
     public void onApplicationEvent(ApplicationReadyEvent event) {

@@ -18,7 +18,19 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.SanitizableData;
 
 /** Replaces the state of an entity, or deletes the entity, for an operator. */
-public record EntityActions(OperatedHub hub, @Nullable String type, @Nullable String id) {
+public final class EntityActions {
+
+    private final OperatedHub hub;
+
+    private final @Nullable String type;
+
+    private final @Nullable String id;
+
+    public EntityActions(OperatedHub hub, @Nullable String type, @Nullable String id) {
+        this.hub = hub;
+        this.type = type;
+        this.id = id;
+    }
 
     /** Replace the state that has the given revision. */
     public Object replace(@Nullable String revision, @Nullable String json, SanitizedValues values) {

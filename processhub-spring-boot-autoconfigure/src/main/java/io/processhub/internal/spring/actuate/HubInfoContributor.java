@@ -13,10 +13,12 @@ import org.springframework.boot.actuate.info.InfoContributor;
  * Adds each hub's local member, strategies and expected failover time to the {@code info}
  * endpoint.
  */
-public record HubInfoContributor(List<HubParts> hubs) implements InfoContributor {
+public final class HubInfoContributor implements InfoContributor {
 
-    public HubInfoContributor {
-        hubs = List.copyOf(hubs);
+    private final List<HubParts> hubs;
+
+    public HubInfoContributor(List<HubParts> hubs) {
+        this.hubs = List.copyOf(hubs);
     }
 
     @Override

@@ -25,9 +25,15 @@ import org.springframework.web.servlet.ModelAndView;
  * before it invokes the endpoint, and would respond with a bare 400. All other exceptions
  * are left to the application.
  */
-public record InvalidJsonExceptionResolver(PathMappedEndpoints endpoints) implements HandlerExceptionResolver, Ordered {
+public final class InvalidJsonExceptionResolver implements HandlerExceptionResolver, Ordered {
 
     private static final EndpointId ENDPOINT = EndpointId.of("processhub");
+
+    private final PathMappedEndpoints endpoints;
+
+    public InvalidJsonExceptionResolver(PathMappedEndpoints endpoints) {
+        this.endpoints = endpoints;
+    }
 
     /** Run before the application's resolvers, which may handle all requests. */
     @Override

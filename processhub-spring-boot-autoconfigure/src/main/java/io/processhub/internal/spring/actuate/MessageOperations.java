@@ -37,10 +37,8 @@ import org.springframework.util.StringUtils;
 
 /**
  * Lists, retries and discards the stored messages of a hub for an operator.
- *
- * @param interrupts whether discarding a running message interrupts its method
  */
-public record MessageOperations(OperatedHub hub, boolean interrupts) {
+public final class MessageOperations {
 
     private static final String NO_MATCH = "No dead letter matched. Errors that management.endpoint.processhub.show-values hides are not searched; filter those by receiver or method.";
 
@@ -49,6 +47,19 @@ public record MessageOperations(OperatedHub hub, boolean interrupts) {
     private static final Size BATCH = Size.of("MessageOperations.BATCH", 100);
 
     private static final int MAX_PER_REQUEST = 100_000;
+
+    private final OperatedHub hub;
+
+    private final boolean interrupts;
+
+    /**
+     * Create an instance.
+     * @param interrupts whether discarding a running message interrupts its method
+     */
+    public MessageOperations(OperatedHub hub, boolean interrupts) {
+        this.hub = hub;
+        this.interrupts = interrupts;
+    }
 
     public MessageOperations(OperatedHub hub) {
         this(hub, false);

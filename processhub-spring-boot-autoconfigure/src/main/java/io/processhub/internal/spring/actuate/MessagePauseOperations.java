@@ -15,10 +15,16 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.convert.DurationStyle;
 
 /** Lists, sets and ends the pauses of a hub's messages for an operator. */
-public record MessagePauseOperations(OperatedHub hub) {
+public final class MessagePauseOperations {
 
     /** Receivers can postpone very many groups. */
     private static final int MAX_LISTED = 1000;
+
+    private final OperatedHub hub;
+
+    public MessagePauseOperations(OperatedHub hub) {
+        this.hub = hub;
+    }
 
     /**
      * The first pauses, those of whole types and limits before those of groups, and how

@@ -23,20 +23,65 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The views of one hub that the endpoint needs.
- *
- * @param config a summary of the hub's settings
- * @param hub the hub on this member
- * @param operations the hub's application API
- * @param tls the state of TLS between members, or {@code null} if it is unknown
- * @param clusterProblems see {@link HubParts}
- * @param erasures the operators' running and recent erasures, newest first
  */
-public record OperatedHub(HubConfigSummary config, LocalHub hub, ProcessHubOperations operations,
-        @Nullable TlsStatus tls, Supplier<Map<String, Object>> clusterProblems, Deque<OperatorErasure> erasures) {
+public final class OperatedHub {
+
+    private final HubConfigSummary config;
+
+    private final LocalHub hub;
+
+    private final ProcessHubOperations operations;
+
+    private final @Nullable TlsStatus tls;
+
+    private final Supplier<Map<String, Object>> clusterProblems;
+
+    /** The operators' running and recent erasures, newest first. */
+    private final Deque<OperatorErasure> erasures = new ConcurrentLinkedDeque<>();
+
+    /**
+     * Create an instance.
+     * @param config a summary of the hub's settings
+     * @param hub the hub on this member
+     * @param operations the hub's application API
+     * @param tls the state of TLS between members, or {@code null} if it is unknown
+     * @param clusterProblems see {@link HubParts}
+     */
+    public OperatedHub(HubConfigSummary config, LocalHub hub, ProcessHubOperations operations, @Nullable TlsStatus tls,
+            Supplier<Map<String, Object>> clusterProblems) {
+        this.config = config;
+        this.hub = hub;
+        this.operations = operations;
+        this.tls = tls;
+        this.clusterProblems = clusterProblems;
+    }
+
+    HubConfigSummary config() {
+        return this.config;
+    }
+
+    LocalHub hub() {
+        return this.hub;
+    }
+
+    ProcessHubOperations operations() {
+        return this.operations;
+    }
+
+    @Nullable TlsStatus tls() {
+        return this.tls;
+    }
+
+    Supplier<Map<String, Object>> clusterProblems() {
+        return this.clusterProblems;
+    }
+
+    Deque<OperatorErasure> erasures() {
+        return this.erasures;
+    }
 
     public static OperatedHub of(HubParts parts, @Nullable TlsStatus tls) {
-        return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), tls, parts.clusterProblems(),
-                new ConcurrentLinkedDeque<>());
+        return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), tls, parts.clusterProblems());
     }
 
     /**

@@ -19,15 +19,26 @@ import org.springframework.lang.Contract;
 
 /**
  * Sanitizes the values of a child's arguments and metadata. Names are always shown.
- *
- * @param sanitizer masks all values, or those that the application's functions select
- * @param show whether values may be shown
- * @param selective whether the application has such functions
  */
-public record SanitizedValues(Sanitizer sanitizer, boolean show, boolean selective) {
+public final class SanitizedValues {
+
+    /** Masks all values, or those that the application's functions select. */
+    private final Sanitizer sanitizer;
+
+    /** Whether values may be shown. */
+    private final boolean show;
+
+    /** Whether the application has such functions. */
+    private final boolean selective;
 
     public SanitizedValues(List<SanitizingFunction> functions, boolean show) {
-        this(new Sanitizer(functions), show, !functions.isEmpty());
+        this.sanitizer = new Sanitizer(functions);
+        this.show = show;
+        this.selective = !functions.isEmpty();
+    }
+
+    boolean show() {
+        return this.show;
     }
 
     /**

@@ -20,7 +20,7 @@ import org.springframework.boot.actuate.endpoint.invoke.OperationParameters;
  * Rejects endpoint requests that have unknown parameters. Actuator ignores them, so a
  * misspelled filter would silently match everything.
  */
-public record UnknownParameterAdvisor(Supplier<Dashboard> dashboard) implements OperationInvokerAdvisor {
+public final class UnknownParameterAdvisor implements OperationInvokerAdvisor {
 
     /** The accepted parameters, by the last segment of the request path. */
     private static final Map<String, Set<String>> BY_PATH = Map.ofEntries(Map.entry("members", Set.of()),
@@ -53,6 +53,12 @@ public record UnknownParameterAdvisor(Supplier<Dashboard> dashboard) implements 
             Map.entry("erase", Set.of("type", "id", "prefix", "group", "dryRun")));
 
     private static final EndpointId ENDPOINT = EndpointId.of("processhub");
+
+    private final Supplier<Dashboard> dashboard;
+
+    public UnknownParameterAdvisor(Supplier<Dashboard> dashboard) {
+        this.dashboard = dashboard;
+    }
 
     @Override
     public OperationInvoker apply(EndpointId endpoint, OperationType type, OperationParameters parameters,

@@ -16,7 +16,13 @@ import org.springframework.context.ConfigurableApplicationContext;
  * JVM alive, so that a job exits as it would without ProcessHub. Hazelcast has no setting
  * that makes its threads daemons.
  */
-record CallerExit(ConfigurableApplicationContext context) implements ApplicationListener<ApplicationReadyEvent> {
+final class CallerExit implements ApplicationListener<ApplicationReadyEvent> {
+
+    private final ConfigurableApplicationContext context;
+
+    CallerExit(ConfigurableApplicationContext context) {
+        this.context = context;
+    }
 
     @Override
     public void onApplicationEvent(ApplicationReadyEvent event) {

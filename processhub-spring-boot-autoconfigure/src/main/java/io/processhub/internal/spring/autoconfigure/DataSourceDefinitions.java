@@ -30,7 +30,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
 /** What the definitions of data sources show before any of them has been created. */
-record DataSourceDefinitions(ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment) {
+final class DataSourceDefinitions {
 
     /** The beans from which a data source gets its URL. */
     private static final Set<String> SETTINGS = Set.of(
@@ -40,6 +40,15 @@ record DataSourceDefinitions(ConfigurableListableBeanFactory beans, Configurable
     private static final String TEST_COMPONENT = "org.springframework.boot.test.context.TestComponent";
 
     private static final String DYNAMIC_PROPERTIES = "Dynamic Test Properties";
+
+    private final ConfigurableListableBeanFactory beans;
+
+    private final ConfigurableEnvironment environment;
+
+    DataSourceDefinitions(ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment) {
+        this.beans = beans;
+        this.environment = environment;
+    }
 
     /** Return the name of the bean that {@link HubDataSources#select} will return. */
     Optional<String> ofHub() {

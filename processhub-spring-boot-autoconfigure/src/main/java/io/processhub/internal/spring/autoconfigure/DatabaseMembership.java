@@ -30,17 +30,42 @@ import org.springframework.util.ClassUtils;
 
 /**
  * This member's registration in the database, for discovery and generated keys.
- *
- * @param directory {@code null} if the member uses neither
- * @param url the JDBC URL, or an empty string
- * @param pool the connection to close at shutdown
  */
-record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
-        @Nullable AutoCloseable pool) implements DisposableBean {
+final class DatabaseMembership implements DisposableBean {
 
     static final String BEAN_NAME = "processHubDatabaseMembership";
 
     static final DatabaseMembership NONE = new DatabaseMembership(null, "", null);
+
+    private final @Nullable DatabaseDirectory directory;
+
+    private final String url;
+
+    private final @Nullable AutoCloseable pool;
+
+    /**
+     * Create an instance.
+     * @param directory {@code null} if the member uses neither
+     * @param url the JDBC URL, or an empty string
+     * @param pool the connection to close at shutdown
+     */
+    DatabaseMembership(@Nullable DatabaseDirectory directory, String url, @Nullable AutoCloseable pool) {
+        this.directory = directory;
+        this.url = url;
+        this.pool = pool;
+    }
+
+    @Nullable DatabaseDirectory directory() {
+        return this.directory;
+    }
+
+    String url() {
+        return this.url;
+    }
+
+    @Nullable AutoCloseable pool() {
+        return this.pool;
+    }
 
     /**
      * Register this member if the properties call for it.

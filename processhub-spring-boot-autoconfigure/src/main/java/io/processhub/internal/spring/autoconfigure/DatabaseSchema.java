@@ -19,13 +19,26 @@ import org.springframework.dao.PermissionDeniedDataAccessException;
 import org.springframework.jdbc.datasource.init.ScriptException;
 
 /** Creates or verifies the hub's tables at startup, for every feature that uses one. */
-record DatabaseSchema(DataSource database, DurableTables tables) {
+final class DatabaseSchema {
 
     /** The advice for an application that has got the preset without asking for it. */
     static final String WITHOUT_DATABASE = " If the hub should not use the database, set processhub.durability.store"
             + " to none, and do not set processhub.preset.";
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
+
+    private final DataSource database;
+
+    private final DurableTables tables;
+
+    DatabaseSchema(DataSource database, DurableTables tables) {
+        this.database = database;
+        this.tables = tables;
+    }
+
+    DurableTables tables() {
+        return this.tables;
+    }
 
     /**
      * Wait for the database, which may be starting together with the application, and

@@ -3,8 +3,6 @@ package io.processhub.internal.spring.autoconfigure;
 import java.util.List;
 import java.util.Map;
 
-import javax.sql.DataSource;
-
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 
@@ -54,7 +52,13 @@ public enum DisposableDatabase {
     }
 
     /** Finds the kind. Ahead-of-time processing does not retain its result. */
-    record Detector(Environment environment) implements ImportBeanDefinitionRegistrar {
+    static final class Detector implements ImportBeanDefinitionRegistrar {
+
+        private final Environment environment;
+
+        Detector(Environment environment) {
+            this.environment = environment;
+        }
 
         @Override
         public void registerBeanDefinitions(AnnotationMetadata metadata, BeanDefinitionRegistry registry) {

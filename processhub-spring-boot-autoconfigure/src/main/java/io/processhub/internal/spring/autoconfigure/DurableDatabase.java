@@ -37,18 +37,57 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * The application's database and the tables that store durable children.
- *
- * @param source the {@code DataSource} bean
- * @param connections the connections that the stores use
- * @param timeout the timeout for database operations
- * @param hubId the {@code hub_id} of the hub's rows
  */
-record DurableDatabase(DataSource source, DataSource connections, DurableTables tables, Duration timeout,
-        String hubId) implements DisposableBean {
+final class DurableDatabase implements DisposableBean {
 
     static final String PREFIX = "processhub.durability";
 
     private static final Logger log = EscapingLogger.of(DurableDatabase.class);
+
+    private final DataSource source;
+
+    private final DataSource connections;
+
+    private final DurableTables tables;
+
+    private final Duration timeout;
+
+    private final String hubId;
+
+    /**
+     * Create an instance.
+     * @param source the {@code DataSource} bean
+     * @param connections the connections that the stores use
+     * @param timeout the timeout for database operations
+     * @param hubId the {@code hub_id} of the hub's rows
+     */
+    DurableDatabase(DataSource source, DataSource connections, DurableTables tables, Duration timeout, String hubId) {
+        this.source = source;
+        this.connections = connections;
+        this.tables = tables;
+        this.timeout = timeout;
+        this.hubId = hubId;
+    }
+
+    DataSource source() {
+        return this.source;
+    }
+
+    DataSource connections() {
+        return this.connections;
+    }
+
+    DurableTables tables() {
+        return this.tables;
+    }
+
+    Duration timeout() {
+        return this.timeout;
+    }
+
+    String hubId() {
+        return this.hubId;
+    }
 
     /**
      * Find the database, and create or verify the tables.

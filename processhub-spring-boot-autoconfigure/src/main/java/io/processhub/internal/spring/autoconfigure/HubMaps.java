@@ -9,12 +9,38 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Hazelcast configuration that the maps of one hub need.
- *
- * @param guarded whether writes require split-brain protection
- * @param quorum the function that implements that protection
- * @param stores supplies the durable stores, or {@code null} if the hub is not durable
  */
-record HubMaps(String hubId, boolean guarded, MapQuorum quorum, Supplier<@Nullable DurableStores> stores) {
+final class HubMaps {
+
+    private final String hubId;
+
+    private final boolean guarded;
+
+    private final MapQuorum quorum;
+
+    private final Supplier<@Nullable DurableStores> stores;
+
+    /**
+     * Create an instance.
+     * @param guarded whether writes require split-brain protection
+     * @param quorum the function that implements that protection
+     * @param stores supplies the durable stores, or {@code null} if the hub is not
+     * durable
+     */
+    HubMaps(String hubId, boolean guarded, MapQuorum quorum, Supplier<@Nullable DurableStores> stores) {
+        this.hubId = hubId;
+        this.guarded = guarded;
+        this.quorum = quorum;
+        this.stores = stores;
+    }
+
+    MapQuorum quorum() {
+        return this.quorum;
+    }
+
+    Supplier<@Nullable DurableStores> stores() {
+        return this.stores;
+    }
 
     void addTo(Config config) {
         if (this.guarded) {

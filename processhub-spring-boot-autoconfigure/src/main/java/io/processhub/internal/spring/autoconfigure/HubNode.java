@@ -21,11 +21,8 @@ import org.springframework.beans.factory.ObjectProvider;
 
 /**
  * The Hazelcast member that a hub uses, verified to be suitable.
- *
- * @param hazelcast the member, started by ProcessHub or by the application
- * @param cluster the hub's connection to the other members
  */
-record HubNode(HazelcastInstance hazelcast, HazelcastCluster cluster) implements AutoCloseable {
+final class HubNode implements AutoCloseable {
 
     private static final Logger log = EscapingLogger.of(HubNode.class);
 
@@ -36,11 +33,30 @@ record HubNode(HazelcastInstance hazelcast, HazelcastCluster cluster) implements
             creating the instance.
                 - Declare the instance with @Bean(defaultCandidate = false). The hub then starts its own member.""";
 
-    HubNode {
+    private final HazelcastInstance hazelcast;
+
+    private final HazelcastCluster cluster;
+
+    /**
+     * Create an instance.
+     * @param hazelcast the member, started by ProcessHub or by the application
+     * @param cluster the hub's connection to the other members
+     */
+    HubNode(HazelcastInstance hazelcast, HazelcastCluster cluster) {
         List<String> missing = missingFrom(hazelcast);
         if (!missing.isEmpty()) {
             throw unsuitable(missing);
         }
+        this.hazelcast = hazelcast;
+        this.cluster = cluster;
+    }
+
+    HazelcastInstance hazelcast() {
+        return this.hazelcast;
+    }
+
+    HazelcastCluster cluster() {
+        return this.cluster;
     }
 
     /**

@@ -41,7 +41,6 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.web.context.reactive.ConfigurableReactiveWebEnvironment;
-import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -153,10 +152,24 @@ public final class HubRegistrar implements BeanRegistrar {
 
     /**
      * Registers the beans of one hub.
-     *
-     * @param view the configuration of a named hub, or {@code null} for a single hub
      */
-    private record Registration(BeanRegistry registry, @Nullable HubScopedProperties view, boolean primary) {
+    private static final class Registration {
+
+        private final BeanRegistry registry;
+
+        private final @Nullable HubScopedProperties view;
+
+        private final boolean primary;
+
+        /**
+         * Create an instance.
+         * @param view the configuration of a named hub, or {@code null} for a single hub
+         */
+        Registration(BeanRegistry registry, @Nullable HubScopedProperties view, boolean primary) {
+            this.registry = registry;
+            this.view = view;
+            this.primary = primary;
+        }
 
         void addAll(boolean enabled, Store store) {
             // Register the map beans even if the hub is disabled on this member, because

@@ -32,12 +32,8 @@ import org.springframework.util.StringUtils;
 /**
  * Determines where a member that ProcessHub starts listens, and how it finds the other
  * members.
- *
- * @param embedded whether the hub's data is in a database that only this JVM can reach
  */
-record JoinConfigurer(ClusterProperties properties, Supplier<String> applicationName,
-        ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host, DatabaseMembership membership,
-        boolean embedded) {
+final class JoinConfigurer {
 
     /** The bind address that lets Spring Cloud choose a network interface. */
     static final String FIRST_NON_LOOPBACK = "first-non-loopback";
@@ -55,6 +51,34 @@ record JoinConfigurer(ClusterProperties properties, Supplier<String> application
     private static final Duration USUAL_WAIT = Duration.ofSeconds(30);
 
     private static final Duration REGISTRIES_WAIT = Duration.ofMinutes(2);
+
+    private final ClusterProperties properties;
+
+    private final Supplier<String> applicationName;
+
+    private final ObjectProvider<MemberDirectory> directory;
+
+    private final ObjectProvider<HostAddress> host;
+
+    private final DatabaseMembership membership;
+
+    private final boolean embedded;
+
+    /**
+     * Create an instance.
+     * @param embedded whether the hub's data is in a database that only this JVM can
+     * reach
+     */
+    JoinConfigurer(ClusterProperties properties, Supplier<String> applicationName,
+            ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host, DatabaseMembership membership,
+            boolean embedded) {
+        this.properties = properties;
+        this.applicationName = applicationName;
+        this.directory = directory;
+        this.host = host;
+        this.membership = membership;
+        this.embedded = embedded;
+    }
 
     /**
      * Create the member's configuration. The caller may modify it.

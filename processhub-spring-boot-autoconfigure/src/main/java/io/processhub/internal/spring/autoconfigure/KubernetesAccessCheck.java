@@ -21,12 +21,20 @@ import org.springframework.core.env.StandardEnvironment;
  * Fails startup if the Kubernetes API server forbids the requests that discovery needs.
  * Hazelcast would only log this, and each pod would form a cluster of its own. All other
  * failures are left to Hazelcast, which retries them.
- *
- * @param properties the properties of Hazelcast's Kubernetes discovery
  */
-record KubernetesAccessCheck(Map<String, String> properties) {
+final class KubernetesAccessCheck {
 
     private static final int TIMEOUT_MILLIS = 10_000;
+
+    private final Map<String, String> properties;
+
+    /**
+     * Create an instance.
+     * @param properties the properties of Hazelcast's Kubernetes discovery
+     */
+    KubernetesAccessCheck(Map<String, String> properties) {
+        this.properties = properties;
+    }
 
     void run() {
         String service = property("service-name", "");

@@ -18,11 +18,8 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
 /**
  * Checks that a disconnected member's lease expires before Hazelcast removes the member,
  * and that the related timeouts are consistent. Applies only to quorum strategies.
- *
- * @param intervalName the property that sets the heartbeat interval
- * @param timeoutName the property that sets the heartbeat timeout
  */
-record LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String intervalName, String timeoutName) {
+final class LeaseCheck {
 
     private static final String ACTION = "Change the properties as described above, on all members. Properties that"
             + " begin with hazelcast belong to the application's own Hazelcast configuration. These limits do not apply"
@@ -40,6 +37,30 @@ record LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String int
      * the database may take a third.
      */
     private static final int LEASES_IN_OUTAGE = 4;
+
+    private final HubSettings settings;
+
+    private final HazelcastHeartbeat heartbeat;
+
+    private final String intervalName;
+
+    private final String timeoutName;
+
+    /**
+     * Create an instance.
+     * @param intervalName the property that sets the heartbeat interval
+     * @param timeoutName the property that sets the heartbeat timeout
+     */
+    LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String intervalName, String timeoutName) {
+        this.settings = settings;
+        this.heartbeat = heartbeat;
+        this.intervalName = intervalName;
+        this.timeoutName = timeoutName;
+    }
+
+    HubSettings settings() {
+        return this.settings;
+    }
 
     /** Create a check for a member that ProcessHub configures. */
     static LeaseCheck ofOwn(HubSettings settings, HazelcastHeartbeat heartbeat) {

@@ -30,7 +30,16 @@ import org.springframework.beans.factory.ListableBeanFactory;
  * Builds a hub's settings, resolving each strategy to a built-in implementation or to a
  * bean of the application.
  */
-record StrategyResolver(ProcessHubProperties properties, ListableBeanFactory beans) {
+final class StrategyResolver {
+
+    private final ProcessHubProperties properties;
+
+    private final ListableBeanFactory beans;
+
+    StrategyResolver(ProcessHubProperties properties, ListableBeanFactory beans) {
+        this.properties = properties;
+        this.beans = beans;
+    }
 
     HubSettings settings() {
         requireName(this.properties.hubId());

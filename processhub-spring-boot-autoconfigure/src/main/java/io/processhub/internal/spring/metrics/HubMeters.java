@@ -294,7 +294,27 @@ public final class HubMeters implements MeterBinder {
     }
 
     /** Registers meters that have the same tags. */
-    private record Meters(LocalHub hub, MeterRegistry registry, Tags tags) {
+    private static final class Meters {
+
+        private final LocalHub hub;
+
+        private final MeterRegistry registry;
+
+        private final Tags tags;
+
+        Meters(LocalHub hub, MeterRegistry registry, Tags tags) {
+            this.hub = hub;
+            this.registry = registry;
+            this.tags = tags;
+        }
+
+        MeterRegistry registry() {
+            return this.registry;
+        }
+
+        Tags tags() {
+            return this.tags;
+        }
 
         Meters with(String tag, String value) {
             return new Meters(this.hub, this.registry, this.tags.and(tag, value));

@@ -27,13 +27,21 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  * Child IDs and method names are high-cardinality values, so they appear in traces but
  * not in meters.
- *
- * @param registry supplies the observation registry on first use, so that creating a hub
- * does not force that bean to be created
  */
-public record ObservedChildren(Supplier<ObservationRegistry> registry) implements ChildObserver {
+public final class ObservedChildren implements ChildObserver {
 
     private static final String RECEIVE = "receive";
+
+    private final Supplier<ObservationRegistry> registry;
+
+    /**
+     * Create an instance.
+     * @param registry supplies the observation registry on first use, so that creating a
+     * hub does not force that bean to be created
+     */
+    public ObservedChildren(Supplier<ObservationRegistry> registry) {
+        this.registry = registry;
+    }
 
     @Override
     public @Nullable EndCallback begin(String hubId, LifecycleStep step, ChildSpec spec) {

@@ -18,8 +18,16 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
  * Registers the meters of the schedules. It is not a {@code MeterBinder}, because a
  * binder may be called before all scheduled beans exist.
  */
-public record ScheduleMeters(ObjectProvider<HubSchedules> schedules,
-        ObjectProvider<MeterRegistry> registry) implements SmartInitializingSingleton {
+public final class ScheduleMeters implements SmartInitializingSingleton {
+
+    private final ObjectProvider<HubSchedules> schedules;
+
+    private final ObjectProvider<MeterRegistry> registry;
+
+    public ScheduleMeters(ObjectProvider<HubSchedules> schedules, ObjectProvider<MeterRegistry> registry) {
+        this.schedules = schedules;
+        this.registry = registry;
+    }
 
     @Override
     public void afterSingletonsInstantiated() {

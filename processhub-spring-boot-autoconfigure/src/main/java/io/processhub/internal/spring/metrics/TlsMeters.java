@@ -12,7 +12,13 @@ import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Binds the meter for TLS between members, which all hubs of a member share. */
-public record TlsMeters(@Nullable TlsStatus tls) implements MeterBinder {
+public final class TlsMeters implements MeterBinder {
+
+    private final @Nullable TlsStatus tls;
+
+    public TlsMeters(@Nullable TlsStatus tls) {
+        this.tls = tls;
+    }
 
     @Override
     public void bindTo(MeterRegistry registry) {

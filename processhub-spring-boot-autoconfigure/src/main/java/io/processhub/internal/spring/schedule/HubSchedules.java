@@ -68,8 +68,38 @@ public final class HubSchedules implements SmartInitializingSingleton, Disposabl
     }
 
     /** A schedule that runs in one of this application's hubs. */
-    record Entry(Schedule schedule, HubParts hub, ScheduleStats stats,
-            AtomicReference<@Nullable UnconfirmedRun> unconfirmed) {
+    static final class Entry {
+
+        private final Schedule schedule;
+
+        private final HubParts hub;
+
+        private final ScheduleStats stats;
+
+        private final AtomicReference<@Nullable UnconfirmedRun> unconfirmed = new AtomicReference<>();
+
+        Entry(Schedule schedule, HubParts hub, ScheduleStats stats) {
+            this.schedule = schedule;
+            this.hub = hub;
+            this.stats = stats;
+        }
+
+        Schedule schedule() {
+            return this.schedule;
+        }
+
+        HubParts hub() {
+            return this.hub;
+        }
+
+        ScheduleStats stats() {
+            return this.stats;
+        }
+
+        AtomicReference<@Nullable UnconfirmedRun> unconfirmed() {
+            return this.unconfirmed;
+        }
+
     }
 
     @Override
@@ -93,10 +123,8 @@ public final class HubSchedules implements SmartInitializingSingleton, Disposabl
                 HubParts hub = hubOf(schedule);
                 if (hub != null) {
                     register(schedule, hub);
-                    found.put(schedule.childId(),
-                            new Entry(schedule, hub,
-                                    new ScheduleStats(hub.configSummary().hubId(), schedule.name(), hub.hub(), clock()),
-                                    new AtomicReference<>()));
+                    found.put(schedule.childId(), new Entry(schedule, hub,
+                            new ScheduleStats(hub.configSummary().hubId(), schedule.name(), hub.hub(), clock())));
                 }
             }
             this.entries = found;

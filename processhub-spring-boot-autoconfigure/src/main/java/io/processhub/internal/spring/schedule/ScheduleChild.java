@@ -180,7 +180,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
     private boolean execute(ChildContext<Void> child, ScheduleState started, Run run) {
         long begin = Time.nanos();
         String error = null;
-        CurrentRun current = new CurrentRun(this.schedule.name(), run.scheduledTime(), child, new AtomicBoolean());
+        CurrentRun current = new CurrentRun(this.schedule.name(), run.scheduledTime(), child);
         try {
             if (invokeOnNewThread(run, current) == RunAttempt.Result.NOT_BEGUN) {
                 return false;
@@ -264,9 +264,40 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         this.state = stored;
     }
 
-    /** The flag records whether the method has been told to stop. */
-    private record CurrentRun(String name, Instant scheduledTime, ChildContext<Void> child,
-            AtomicBoolean stopped) implements ScheduledRun {
+    /** One run of the schedule, which records whether it has been told to stop. */
+    private static final class CurrentRun implements ScheduledRun {
+
+        private final String name;
+
+        private final Instant scheduledTime;
+
+        private final ChildContext<Void> child;
+
+        private final AtomicBoolean stopped = new AtomicBoolean();
+
+        CurrentRun(String name, Instant scheduledTime, ChildContext<Void> child) {
+            this.name = name;
+            this.scheduledTime = scheduledTime;
+            this.child = child;
+        }
+
+        @Override
+        public String name() {
+            return this.name;
+        }
+
+        @Override
+        public Instant scheduledTime() {
+            return this.scheduledTime;
+        }
+
+        ChildContext<Void> child() {
+            return this.child;
+        }
+
+        AtomicBoolean stopped() {
+            return this.stopped;
+        }
 
         @Override
         public long epoch() {

@@ -580,7 +580,13 @@ public final class StandaloneChildRunner {
         return call.future().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private record OneReply(OutgoingCall call) implements CallReplies {
+    private static final class OneReply implements CallReplies {
+
+        private final OutgoingCall call;
+
+        OneReply(OutgoingCall call) {
+            this.call = call;
+        }
 
         @Override
         public void accepted(ChildKey key, long batch, boolean inTurn) {
@@ -598,7 +604,19 @@ public final class StandaloneChildRunner {
 
     }
 
-    private record OneType(Bean bean, ResolvableType args, ArgsJson format) implements ChildTypes {
+    private static final class OneType implements ChildTypes {
+
+        private final Bean bean;
+
+        private final ResolvableType args;
+
+        private final ArgsJson format;
+
+        OneType(Bean bean, ResolvableType args, ArgsJson format) {
+            this.bean = bean;
+            this.args = args;
+            this.format = format;
+        }
 
         @Override
         public List<String> names() {

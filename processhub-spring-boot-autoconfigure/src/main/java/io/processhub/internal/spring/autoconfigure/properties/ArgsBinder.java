@@ -23,7 +23,13 @@ import org.springframework.core.ResolvableType;
  * Binds the arguments of a child in the same way as Spring Boot binds configuration
  * properties. An unknown property is an error.
  */
-record ArgsBinder(Binder binder) {
+final class ArgsBinder {
+
+    private final Binder binder;
+
+    ArgsBinder(Binder binder) {
+        this.binder = binder;
+    }
 
     /**
      * Bind the arguments of one child.
