@@ -6,11 +6,17 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import io.processhub.internal.support.logging.EscapingLogger;
 import io.processhub.internal.support.logging.LogThrottle;
+import io.processhub.internal.support.thread.Job;
+import io.processhub.internal.support.thread.Scheduler;
 import io.processhub.internal.support.thread.Threads;
-import org.slf4j.Logger;
+import io.processhub.internal.support.time.Time;
 
 /**
  * Delivers events in order and asynchronously, so that subscribers never block the hub.
@@ -37,6 +43,15 @@ final class EventQueue implements AutoCloseable {
 
     private final LogThrottle losses = new LogThrottle(log);
 
+    /** A timed wait for each delivery would wake the JDK's timer twice per event. */
+    private final Job watch;
+
+    /** The current delivery, unless it has been reported as blocked. */
+    private final AtomicReference<@Nullable Delivery> watched = new AtomicReference<>();
+
+    private record Delivery(Thread thread, long blockedAt) {
+    }
+
     /**
      * Create a queue.
      * @param name what thread names and log messages call the subscribers, such as
@@ -51,6 +66,8 @@ final class EventQueue implements AutoCloseable {
         this.name = name;
         this.executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(most),
                 Threads.virtual("processhub-" + name));
+        this.watch = Job.onDemand(blockedAfter.dividedBy(10), "check the " + name, this::reportIfBlocked)
+            .start(Scheduler.SHARED);
     }
 
     /** Enqueue the delivery of an event without blocking. */
@@ -85,24 +102,36 @@ final class EventQueue implements AutoCloseable {
      */
     private void deliver(Runnable delivery) {
         Thread thread = Threads.virtual("processhub-" + this.name).start(delivery);
+        this.watched.set(new Delivery(thread, Time.after(this.blockedAfter)));
+        this.watch.wake();
         try {
-            if (!thread.join(this.blockedAfter)) {
-                Throwable stack = new Throwable("Stack of the blocked listener");
-                stack.setStackTrace(thread.getStackTrace());
-                log.warn("One of the {} has been blocked for {} s. Later events wait until it returns.", this.name,
-                        this.blockedAfter.toSeconds(), stack);
-                thread.join();
-            }
+            thread.join();
         }
         catch (InterruptedException ex) {
             thread.interrupt();
             Thread.currentThread().interrupt();
         }
+        finally {
+            this.watched.set(null);
+        }
+    }
+
+    /** Return whether a delivery remains to be watched. */
+    private boolean reportIfBlocked() {
+        Delivery delivery = this.watched.get();
+        if (delivery != null && Time.hasPassed(delivery.blockedAt()) && this.watched.compareAndSet(delivery, null)) {
+            Throwable stack = new Throwable("Stack of the blocked listener");
+            stack.setStackTrace(delivery.thread().getStackTrace());
+            log.warn("One of the {} has been blocked for {} s. Later events wait until it returns.", this.name,
+                    this.blockedAfter.toSeconds(), stack);
+        }
+        return this.watched.get() != null;
     }
 
     /** Wait briefly for the remaining events to be delivered, then stop. */
     @Override
     public void close() {
+        this.watch.cancel();
         this.executor.shutdown();
         Threads.runUntilInterrupted(() -> this.executor.awaitTermination(LAST_EVENTS_SECONDS, TimeUnit.SECONDS));
         long missed = this.executor.shutdownNow().size() + this.dropped.getAndSet(0);

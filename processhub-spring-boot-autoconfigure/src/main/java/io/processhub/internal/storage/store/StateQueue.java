@@ -12,8 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,12 +19,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+
 import io.processhub.ChildKey;
 import io.processhub.internal.support.size.Size;
 import io.processhub.internal.support.thread.Scheduler;
 import io.processhub.internal.support.thread.Threads;
 import io.processhub.internal.support.time.Time;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Batches state commands, which normally belong to one Hazelcast partition. One batch is
@@ -104,8 +103,7 @@ public final class StateQueue<C extends StateQueue.Command, R> {
 
     static <C extends Command, R> StateQueue<C, R> blocking(Supplier<Duration> batchDelay,
             Function<List<C>, Map<ChildKey, R>> store) {
-        Executor threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(),
-                Threads.virtual("processhub-store"));
+        Executor threads = Threads.virtual("processhub-store")::start;
         // After a timeout, the JDK's timer sends the next batch, and lacks this loader.
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         return new StateQueue<>(Duration.ofSeconds(1), batchDelay, (batch) -> CompletableFuture.supplyAsync(() -> {

@@ -10,16 +10,20 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 import javax.sql.DataSource;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.jdbc.support.JdbcUtils;
 
 import io.processhub.internal.storage.jdbc.dialect.Dialect;
 import io.processhub.internal.storage.jdbc.dialect.Dialects;
@@ -33,11 +37,6 @@ import io.processhub.internal.support.thread.Threads;
 import io.processhub.internal.support.time.Backoff;
 import io.processhub.internal.support.time.Time;
 import io.processhub.runtime.NotStoredException;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-
-import org.springframework.core.NestedExceptionUtils;
-import org.springframework.jdbc.support.JdbcUtils;
 
 /**
  * Runs database work with a hard timeout for its connection and for each response.
@@ -72,8 +71,8 @@ public final class SqlExecutor {
 
     private static final Backoff CONFLICT_BACKOFF = new Backoff(Duration.ofMillis(5), 3, Duration.ofMillis(100));
 
-    private final ExecutorService threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS,
-            new SynchronousQueue<>(), Threads.virtual("processhub-durability"));
+    private final ExecutorService threads = Executors
+        .newThreadPerTaskExecutor(Threads.virtual("processhub-durability"));
 
     private final DataSource database;
 
