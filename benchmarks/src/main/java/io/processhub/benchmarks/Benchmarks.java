@@ -13,6 +13,7 @@ import io.processhub.benchmarks.cluster.EntityBenchmark;
 import io.processhub.benchmarks.cluster.OverloadBenchmark;
 import io.processhub.benchmarks.cluster.PauseBenchmark;
 import io.processhub.benchmarks.cluster.SideBySide;
+import io.processhub.benchmarks.cluster.TransactionBenchmark;
 import io.processhub.benchmarks.growth.GrowthBenchmark;
 import io.processhub.benchmarks.limits.LimitBenchmark;
 import io.processhub.benchmarks.micro.MicroBenchmarks;
@@ -32,6 +33,7 @@ public final class Benchmarks {
             new Kind("entities", EntityBenchmark.DEFAULTS, EntityBenchmark::measure),
             new Kind("million", EntityBenchmark.MILLION, EntityBenchmark::measure),
             new Kind("overload", OverloadBenchmark.DEFAULTS, OverloadBenchmark::measure),
+            new Kind("transactions", TransactionBenchmark.DEFAULTS, TransactionBenchmark::measure),
             new Kind("callbacks", CallbackBenchmark.DEFAULTS, CallbackBenchmark::measure),
             new Kind("pauses", PauseBenchmark.DEFAULTS, PauseBenchmark::measure),
             new Kind("memory", EntityBenchmark.MEMORY, EntityBenchmark::measureMemory),

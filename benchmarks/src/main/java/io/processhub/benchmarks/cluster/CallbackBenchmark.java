@@ -51,7 +51,7 @@ public final class CallbackBenchmark {
     public static void measure(Options options, Report report) throws IOException, InterruptedException {
         report.begin("callbacks");
         try (Postgres database = new Postgres();
-                ConfigurableApplicationContext context = SingleMember.start(database, Beans.class)) {
+                ConfigurableApplicationContext context = SingleMember.start(database.url(), Beans.class)) {
             context.getBean(JdbcTemplate.class).execute("create table event (number bigint)");
             context.getBean(JdbcTemplate.class).execute("create table feed (id int primary key, position bigint)");
             List<String> types = new ArrayList<>(List.of("queue", "self", "threads"));

@@ -35,7 +35,7 @@ public final class PauseBenchmark {
 
     public static void measure(Options options, Report report) throws IOException {
         try (Postgres database = new Postgres();
-                ConfigurableApplicationContext context = SingleMember.start(database, MailerEntity.class,
+                ConfigurableApplicationContext context = SingleMember.start(database.url(), MailerEntity.class,
                         "processhub.messages.receivers.mailer.max-concurrent=8")) {
             ProcessHubOperations hub = context.getBean(ProcessHubOperations.class);
             List<Integer> sizes = options.numbers("groups");

@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.benchmarks.member.DatabaseLink;
 import io.processhub.benchmarks.report.Report;
+import io.processhub.benchmarks.sql.SqlMember;
 
 /**
  * Counts the packets between members and the database round trips of each operation, for
@@ -43,10 +44,13 @@ record RoundTrips(BenchCluster cluster, Samples samples) {
             String url = "--benchmark.database=" + database.url() + DatabaseLink.PARAMETER;
             MemberProcess caller = cluster.launch(url, "--processhub.cluster.weight=0.0001");
             cluster.add(List.of(caller, cluster.launch(url), cluster.launch(url)));
+            boolean hasState = subject.main() == SqlMember.class;
+            if (hasState) {
+                caller.ask("prepare");
+            }
             new RoundTrips(cluster, new Samples(report, subject.name(), 0)).countOperations(OPERATIONS.stream()
                 // An idempotency key and a shared transaction need a State.
-                .filter((operation) -> subject.name().equals("state")
-                        || !Set.of("keyed", "ledger").contains(operation.getKey()))
+                .filter((operation) -> hasState || !Set.of("keyed", "ledger").contains(operation.getKey()))
                 .toList());
         }
     }

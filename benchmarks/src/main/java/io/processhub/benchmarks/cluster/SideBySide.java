@@ -37,7 +37,7 @@ public final class SideBySide {
             Map.entry("only", String.join(",", ROWS).replace(",messages", "")),
             Map.entry("warm-up-millis", WarmUp.DEFAULT_LIMIT), Map.entry("millis", "2000"),
             Map.entry("callees", "threadless,pekko,ignite"), Map.entry("before", ""), Map.entry("library", ""),
-            Map.entry("idle-timeout", "30s"), Map.entry("pipelined", "false"), Map.entry("heap", "512m"),
+            Map.entry("idle-timeout", "0"), Map.entry("pipelined", "false"), Map.entry("heap", "512m"),
             Map.entry("gc", "Serial"), Map.entry("aot", "false"));
 
     private static final List<String> KILLED = List.of("threadless", "ignite");
@@ -91,7 +91,7 @@ public final class SideBySide {
         }
         if (only.contains("trips")) {
             for (String name : new LinkedHashSet<>(
-                    List.of("entities" + this.options.text("before"), "entities", "state"))) {
+                    List.of("entities" + this.options.text("before"), "entities", "state", "jpa-state"))) {
                 part("trips", () -> RoundTrips.measure(this.settings, Subject.named(name), this.report));
             }
         }

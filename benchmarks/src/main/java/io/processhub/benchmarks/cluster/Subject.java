@@ -33,7 +33,7 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
     static final String CACHED = "+aot";
 
     /** The subjects that need PostgreSQL, for which no cache is trained. */
-    private static final List<String> DURABLE = List.of("entities", "state", "plain-state", "pekko-jdbc");
+    private static final List<String> DURABLE = List.of("entities", "state", "plain-state", "jpa-state", "pekko-jdbc");
 
     private static final List<String> OF_PEKKO = List.of("start", "ask", "idle", "kill", "join", "crash", "freeze");
 
@@ -61,9 +61,9 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
      * {@code hot-swap}, {@code handover} (hot swap with state), {@code threadless}
      * (children without a thread), {@code entities} (which call {@code save}),
      * {@code state} (entities with a {@code State}), {@code plain-state} (the same
-     * without a proxy), {@code pekko}, {@code pekko-jdbc} or {@code ignite}. A suffix, as
-     * in {@code divergence@38d1d94}, selects the library of that commit. It may follow
-     * {@value #CACHED}.
+     * without a proxy), {@code jpa-state} (the same with JPA), {@code pekko},
+     * {@code pekko-jdbc} or {@code ignite}. A suffix, as in {@code divergence@38d1d94},
+     * selects the library of that commit. It may follow {@value #CACHED}.
      */
     static Subject named(String name) {
         String kind = kind(name);
@@ -81,6 +81,8 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
                 new Subject(name, SqlMember.class, List.of(), named("entities").arguments(), "purse", List.of());
             case "plain-state" -> new Subject(name, SqlMember.class, List.of("-Dbenchmark.plain=true"),
                     named("entities").arguments(), "jar", List.of());
+            case "jpa-state" -> new Subject(name, SqlMember.class, List.of("-Dbenchmark.jpa=true"),
+                    named("entities").arguments(), "purse", List.of());
             case "threadless" -> hub(name, "threadless", Trial.USUAL);
             case "hot-swap" ->
                 hub(name, "idle", List.of("join"), HOT, "--processhub.migration.hot-swap.handover=false");

@@ -15,9 +15,9 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.SocketFactory;
 
 /**
- * Creates the sockets of the PostgreSQL driver, in order to count and delay its round
- * trips. A TCP proxy would spend CPU time on each round trip, which on a small machine
- * penalizes the system that makes more of them.
+ * Creates the sockets of a JDBC driver, in order to count and delay its round trips. A
+ * TCP proxy would spend CPU time on each round trip, which on a small machine penalizes
+ * the system that makes more of them.
  */
 public final class DatabaseLink extends SocketFactory {
 
@@ -28,7 +28,7 @@ public final class DatabaseLink extends SocketFactory {
 
     private static volatile Duration delay = Duration.ZERO;
 
-    static long roundTrips() {
+    public static long roundTrips() {
         return ROUND_TRIPS.get();
     }
 

@@ -1,6 +1,5 @@
 package io.processhub.benchmarks.sql;
 
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -8,6 +7,20 @@ import javax.sql.DataSource;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.zaxxer.hikari.HikariDataSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
+
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubOperations;
@@ -19,21 +32,10 @@ import io.processhub.benchmarks.member.MemberCommands;
 import io.processhub.benchmarks.member.Population;
 import io.processhub.benchmarks.member.Traffic;
 
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.event.EventListener;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.transaction.annotation.EnableTransactionManagement;
-import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionTemplate;
-
 /** A member that makes the same deposits through entities and through plain SQL. */
 @SpringBootApplication(proxyBeanMethods = false)
 @EnableTransactionManagement
+@Import(Books.Beans.class)
 public class SqlMember {
 
     private final AtomicLong quorumLosses = new AtomicLong();
@@ -44,9 +46,9 @@ public class SqlMember {
     }
 
     @Bean
-    DataSource database(@Value("${benchmark.database}") String url) {
+    DataSource database(Environment environment) {
         HikariDataSource pool = new HikariDataSource();
-        pool.setJdbcUrl(url);
+        pool.setJdbcUrl(environment.getRequiredProperty("benchmark.database"));
         return pool;
     }
 
@@ -55,18 +57,13 @@ public class SqlMember {
         return new JdbcTemplate(database);
     }
 
-    @Bean
-    JdbcTransactionManager transactionManager(DataSource database) {
-        return new JdbcTransactionManager(database);
-    }
-
     public static void main(String[] args) throws IOException {
         Console console = new Console();
         ConfigurableApplicationContext context = SpringApplication.run(SqlMember.class, args);
         ProcessHubOperations hub = context.getBean(ProcessHubOperations.class);
         new MemberCommands(hub, context.getBean(HazelcastInstance.class)).offer(console);
         new Workloads(hub, context.getBean(JdbcTemplate.class),
-                new TransactionTemplate(context.getBean(JdbcTransactionManager.class)))
+                new TransactionTemplate(context.getBean(PlatformTransactionManager.class)))
             .offer(console);
         new Traffic(context.getBean(HazelcastInstance.class),
                 (id, options) -> hub.entity(Purse.class, id, options).deposit(),
@@ -138,8 +135,8 @@ public class SqlMember {
     @ConditionalOnBooleanProperty(name = "benchmark.pipelined", matchIfMissing = true)
     static class PipelinedPurse extends PurseEntity {
 
-        PipelinedPurse(State<Funds> funds, JdbcTemplate jdbc, ProcessHubOperations hub) {
-            super(funds, jdbc, hub);
+        PipelinedPurse(State<Funds> funds, JdbcTemplate jdbc, Books books, ProcessHubOperations hub) {
+            super(funds, jdbc, books, hub);
         }
 
     }
@@ -152,11 +149,14 @@ public class SqlMember {
 
         private final JdbcTemplate jdbc;
 
+        private final Books books;
+
         private final ProcessHubOperations hub;
 
         private long lastDepositAt;
 
-        PurseEntity(State<Funds> funds, JdbcTemplate jdbc, ProcessHubOperations hub) {
+        PurseEntity(State<Funds> funds, JdbcTemplate jdbc, Books books, ProcessHubOperations hub) {
+            this.books = books;
             this.hub = hub;
             this.funds = funds;
             this.jdbc = jdbc;
@@ -172,7 +172,7 @@ public class SqlMember {
         @Override
         @Transactional
         public long book() {
-            this.jdbc.update("insert into ledger values (1)");
+            this.books.addLedgerRows(1);
             return deposit();
         }
 

@@ -40,7 +40,7 @@ record Workloads(ProcessHubOperations hub, JdbcTemplate jdbc, TransactionTemplat
 
     private int prepare() {
         this.jdbc.execute(
-                "create table purse (id text primary key, cents bigint); create table ledger (cents bigint); create table request (id text primary key, reply bigint)");
+                "create table purse (id text primary key, cents bigint); create table ledger (cents bigint); create table posting (id bigint primary key); create table request (id text primary key, reply bigint)");
         IDS.forEach((id) -> this.jdbc.update("insert into purse values (?, 0)", id));
         return IDS.stream()
             .gather(Gatherers.mapConcurrent(16, (id) -> this.hub.entity(Purse.class, id).deposit()))
