@@ -73,7 +73,7 @@ final class AllowedDependencies {
         allow("storage.store storage.state", API, PROTOCOL, RUNTIME, "support.json");
         allow("storage.jdbc.dialect", API, RUNTIME, "storage.store");
         allow("storage.jdbc.session", PROTOCOL, RUNTIME, "storage.jdbc.dialect");
-        allow("storage.jdbc.reserve", RUNTIME);
+        allow("storage.jdbc.reserve", RUNTIME, "storage.jdbc.dialect");
         allow("storage.jdbc", API, PROTOCOL, RUNTIME, "storage.store storage.jdbc.dialect storage.jdbc.session");
     }
 

@@ -2,11 +2,10 @@ package io.processhub.internal.execution.transaction;
 
 import java.util.Objects;
 
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
 import io.processhub.internal.support.context.CodeTimeout;
 import io.processhub.internal.support.context.ThreadContext;
-
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Clears a thread's interrupt status while a Spring transaction commits or rolls back,
@@ -14,7 +13,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * {@code CompletableFuture.join()}, and would close a virtual thread's socket at the next
  * statement. Used by the transaction's thread.
  */
-final class InterruptGuard implements TransactionSynchronization {
+final class InterruptGuard implements HubSynchronization {
 
     private final ThreadContext context;
 
@@ -59,7 +58,7 @@ final class InterruptGuard implements TransactionSynchronization {
             this.ending = true;
             Runnable endExtension = Objects.requireNonNullElse(this.context.timeout(), CodeTimeout.FIXED).extend();
             // This is registered last, so that it follows the application's callbacks.
-            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            TransactionSynchronizationManager.registerSynchronization(new HubSynchronization() {
                 @Override
                 public void afterCompletion(int status) {
                     restoreInterrupt(endExtension);

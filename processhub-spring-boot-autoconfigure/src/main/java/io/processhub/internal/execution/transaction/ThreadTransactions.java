@@ -1,18 +1,21 @@
 package io.processhub.internal.execution.transaction;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
-import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+import io.processhub.internal.support.time.Time;
 
 /**
  * Tracks the transactions of each thread. Spring exposes neither which connection belongs
@@ -40,10 +43,27 @@ public final class ThreadTransactions {
         }
         else if (frame != null && frame.transaction == transaction) {
             frame.own = frame.own();
+            frame.connecting = false;
             if (transaction instanceof DefaultTransactionStatus status && status.isNewSynchronization()) {
                 TransactionSynchronizationManager.registerSynchronization(frame);
                 frame.scope.register();
             }
+        }
+    }
+
+    /** Fetch the lazy connection of a transaction. */
+    static void connect(@Nullable TransactionExecution transaction, Connection lazy) throws SQLException {
+        Frame frame = TransactionBindings.current().frame;
+        if (frame == null || frame.transaction != transaction) {
+            lazy.getMetaData();
+            return;
+        }
+        frame.connecting = true;
+        try {
+            lazy.getMetaData();
+        }
+        finally {
+            frame.connecting = false;
         }
     }
 
@@ -164,7 +184,7 @@ public final class ThreadTransactions {
 
     }
 
-    static final class Frame implements TransactionSynchronization {
+    static final class Frame implements HubSynchronization {
 
         private final TransactionExecution transaction;
 
@@ -175,6 +195,9 @@ public final class ThreadTransactions {
         private final TransactionScope scope = new TransactionScope();
 
         private @Nullable List<Object> own;
+
+        /** Whether the transaction is beginning, or is fetching its lazy connection. */
+        private boolean connecting = true;
 
         private boolean suspended;
 
@@ -190,8 +213,16 @@ public final class ThreadTransactions {
          * recorded.
          */
         List<Object> own() {
-            return (this.own != null) ? this.own
-                    : bound().stream().filter((resource) -> !this.foreign.contains(resource)).toList();
+            if (this.own != null) {
+                return this.own;
+            }
+            List<Object> added = bound();
+            added.removeAll(this.foreign);
+            return Collections.unmodifiableList(added);
+        }
+
+        boolean isConnectingToWrite() {
+            return this.connecting && !this.transaction.isReadOnly();
         }
 
         /**

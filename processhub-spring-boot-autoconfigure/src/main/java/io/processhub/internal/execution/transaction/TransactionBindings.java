@@ -41,6 +41,12 @@ final class TransactionBindings implements ThreadContext.Transactions {
         return (ThreadContext.current().transactions() instanceof TransactionBindings bound) ? bound : NONE;
     }
 
+    @Override
+    public boolean isConnectingWithIdleLimit() {
+        return this.frame != null && this.frame.isConnectingToWrite()
+                && ThreadContext.current().owner() instanceof TransactionOwner;
+    }
+
     static void change(Consumer<TransactionBindings> change) {
         TransactionBindings before = current();
         TransactionBindings bound = (before != NONE) ? before : new TransactionBindings();

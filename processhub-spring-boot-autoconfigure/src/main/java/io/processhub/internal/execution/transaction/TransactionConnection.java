@@ -11,17 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-import io.processhub.internal.storage.connection.ConnectionWatch;
-import io.processhub.internal.storage.state.TransactionFence;
-import io.processhub.internal.storage.store.TransactionalStore;
-import io.processhub.internal.storage.store.TransactionalStore.SharedTransaction;
-import io.processhub.internal.support.context.CodeTimeout;
-import io.processhub.internal.support.context.StoreWait;
-import io.processhub.internal.support.context.ThreadContext;
-import io.processhub.internal.support.logging.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-
 import org.springframework.aop.support.AopUtils;
 import org.springframework.jdbc.datasource.ConnectionHandle;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -33,6 +24,15 @@ import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
+import io.processhub.internal.storage.connection.ConnectionWatch;
+import io.processhub.internal.storage.state.TransactionFence;
+import io.processhub.internal.storage.store.TransactionalStore;
+import io.processhub.internal.storage.store.TransactionalStore.SharedTransaction;
+import io.processhub.internal.support.context.CodeTimeout;
+import io.processhub.internal.support.context.StoreWait;
+import io.processhub.internal.support.context.ThreadContext;
+import io.processhub.internal.support.logging.EscapingLogger;
+
 /**
  * The hub's use of the connection of one of a child's Spring transactions. Used by that
  * transaction's thread.
@@ -41,7 +41,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * must not be fetched before the application has chosen its route. Such a connection is
  * therefore joined directly before its first statement.
  */
-final class TransactionConnection implements TransactionSynchronization {
+final class TransactionConnection implements HubSynchronization {
 
     private static final Logger log = EscapingLogger.of(TransactionConnection.class);
 
@@ -81,6 +81,9 @@ final class TransactionConnection implements TransactionSynchronization {
     private boolean resolved;
 
     private boolean released;
+
+    /** Whether the application's callbacks may use the connection after its commit. */
+    private boolean hasCallbacks;
 
     private @Nullable SharedTransaction shared;
 
@@ -267,7 +270,7 @@ final class TransactionConnection implements TransactionSynchronization {
                     // Fetch the connection first, so that a failure arrives as it would
                     // without the hub.
                     try (StoreWait _ = StoreWait.begin()) {
-                        handle.getConnection().getMetaData();
+                        ThreadTransactions.connect(this.execution, handle.getConnection());
                     }
                     join();
                 }
@@ -408,6 +411,9 @@ final class TransactionConnection implements TransactionSynchronization {
     @Override
     public void beforeCompletion() {
         recordInterrupt();
+        for (TransactionSynchronization known : synchronizations()) {
+            this.hasCallbacks |= !(known instanceof HubSynchronization);
+        }
         if (!this.watchOnly && this.jpa != null && !this.jpa.isHibernate()) {
             // Another provider may return the connection during the commit, without
             // notice.
@@ -434,7 +440,7 @@ final class TransactionConnection implements TransactionSynchronization {
         cancelAbandonedStatement();
         if (this.shared != null && !this.released) {
             try (StoreWait _ = StoreWait.begin()) {
-                this.exceededTimeout = this.shared.release();
+                this.exceededTimeout = this.shared.release(this.hasCallbacks);
             }
         }
         this.watches.forEach(ConnectionWatch::end);

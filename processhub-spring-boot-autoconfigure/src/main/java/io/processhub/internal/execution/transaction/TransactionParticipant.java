@@ -5,26 +5,25 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.TransientDataAccessException;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
 import io.processhub.ChildStateException;
 import io.processhub.internal.storage.store.TransactionalStore;
 import io.processhub.internal.storage.store.TransactionalStore.LastWrite;
 import io.processhub.internal.storage.store.TransactionalStore.SharedTransaction;
 import io.processhub.internal.support.context.StoreWait;
 import io.processhub.internal.support.logging.FailureText;
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.dao.TransientDataAccessException;
-import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.transaction.CannotCreateTransactionException;
-import org.springframework.transaction.TransactionExecution;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Reports the progress of one Spring transaction to a {@link UnitOfWork}. Used by that
  * transaction's thread.
  */
-public final class TransactionParticipant implements TransactionSynchronization {
+public final class TransactionParticipant implements HubSynchronization {
 
     /**
      * Why a transaction that has no connection to the hub's database cannot include the
@@ -247,7 +246,11 @@ public final class TransactionParticipant implements TransactionSynchronization 
 
     /** The hub has then joined the very connection that the manager commits. */
     private boolean hasOnlyOneConnection() {
-        return this.resources.stream().filter(ConnectionHolder.class::isInstance).count() == 1;
+        int connections = 0;
+        for (Object resource : this.resources) {
+            connections += (resource instanceof ConnectionHolder) ? 1 : 0;
+        }
+        return connections == 1;
     }
 
     private void write(boolean mayCombine) {

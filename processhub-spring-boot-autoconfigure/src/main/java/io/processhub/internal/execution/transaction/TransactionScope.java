@@ -8,16 +8,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-import io.processhub.ProcessHubException;
-
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+import io.processhub.ProcessHubException;
 
 /**
  * What the hub attaches to one Spring transaction. If the transaction's manager has no
  * synchronization, {@link ThreadTransactions} reports the outcome instead of Spring.
  */
-public final class TransactionScope implements TransactionSynchronization {
+public final class TransactionScope implements HubSynchronization {
 
     private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>(0);
 

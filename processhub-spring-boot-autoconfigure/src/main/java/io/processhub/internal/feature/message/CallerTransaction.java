@@ -7,9 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
 import io.processhub.ChildStateException;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.execution.transaction.AsyncResult;
+import io.processhub.internal.execution.transaction.HubSynchronization;
 import io.processhub.internal.execution.transaction.ThreadTransactions;
 import io.processhub.internal.execution.transaction.TransactionParticipant;
 import io.processhub.internal.execution.transaction.TransactionScope;
@@ -18,18 +24,12 @@ import io.processhub.internal.storage.store.MessageChange;
 import io.processhub.internal.storage.store.StoredMessage;
 import io.processhub.internal.storage.store.TransactionalStore;
 import io.processhub.internal.support.size.Size;
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.dao.DataAccessResourceFailureException;
-import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Writes messages in a Spring transaction that is not part of a child's call. Used by
  * that transaction's thread.
  */
-final class CallerTransaction implements TransactionSynchronization, TransactionParticipant.EarlierMessages {
+final class CallerTransaction implements HubSynchronization, TransactionParticipant.EarlierMessages {
 
     /**
      * The number of receivers and lanes to announce after the commit. Polling finds any
@@ -190,7 +190,7 @@ final class CallerTransaction implements TransactionSynchronization, Transaction
         }
         else {
             // Closes a connection to a former primary.
-            var _ = this.shared.release();
+            var _ = this.shared.release(false);
         }
     }
 

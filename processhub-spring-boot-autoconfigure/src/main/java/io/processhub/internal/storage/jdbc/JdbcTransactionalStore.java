@@ -534,8 +534,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         }
 
         @Override
-        public @Nullable String release() {
-            return this.joined.release();
+        public @Nullable String release(boolean staysInUse) {
+            return this.joined.release(staysInUse);
         }
 
     }

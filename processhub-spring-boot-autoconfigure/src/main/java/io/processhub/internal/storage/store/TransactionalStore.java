@@ -196,10 +196,12 @@ public interface TransactionalStore {
 
         /**
          * Restore the connection's settings after the transaction has ended.
+         * @param staysInUse whether the application may use the connection again before
+         * it returns to its pool
          * @return an explanation if the connection is broken and an idle timeout has
          * elapsed, otherwise {@code null}
          */
-        @Nullable String release();
+        @Nullable String release(boolean staysInUse);
 
     }
 

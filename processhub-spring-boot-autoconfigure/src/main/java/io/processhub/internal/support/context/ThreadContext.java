@@ -90,6 +90,12 @@ public record ThreadContext(@Nullable Identity identity, @Nullable Owner owner, 
     /** Implemented by {@code transaction.TransactionBindings}. */
     public interface Transactions {
 
+        /**
+         * Return whether the thread is obtaining the connection of a child's transaction
+         * whose idle time the hub limits.
+         */
+        boolean isConnectingWithIdleLimit();
+
     }
 
 }

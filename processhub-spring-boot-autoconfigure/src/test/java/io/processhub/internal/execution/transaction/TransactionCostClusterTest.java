@@ -1,10 +1,5 @@
 package io.processhub.internal.execution.transaction;
 
-import java.io.FilterOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +13,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
-import javax.net.SocketFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
@@ -32,17 +36,6 @@ import io.processhub.internal.storage.jdbc.JdbcEntityStore;
 import io.processhub.internal.storage.jdbc.TestEntityStores;
 import io.processhub.support.PostgresServer;
 import io.processhub.support.TestApplications;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.transaction.annotation.Propagation;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static io.processhub.internal.execution.transaction.Accounts.script;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,9 +48,10 @@ import static org.awaitility.Awaitility.await;
 @Tag("extended")
 class TransactionCostClusterTest {
 
-    private static final String OBSERVED = "&prepareThreshold=0&socketFactory=" + Sockets.class.getName();
+    private static final String OBSERVED = CountingSockets.PARAMETERS;
 
-    private static final ThreadLocal<Integer> requests = ThreadLocal.withInitial(() -> 0);
+    /** Enough for the hub to leave its idle limit on a connection. */
+    private static final int CALLS = 20;
 
     private static PostgresServer server;
 
@@ -92,17 +86,17 @@ class TransactionCostClusterTest {
 
     private static int roundTrips(Handle account, Consumer<Accounts.Bean> more) throws Refused {
         AtomicInteger least = new AtomicInteger(Integer.MAX_VALUE);
-        for (long amount : LongStream.range(0, 20).toArray()) {
+        for (long amount : LongStream.range(0, CALLS).toArray()) {
             account.call().plain(script((a) -> {
-                int before = requests.get();
+                int before = CountingSockets.requests();
                 a.transaction(Propagation.REQUIRED, (_) -> {
                     a.book(amount);
                     more.accept(a);
                 });
-                least.accumulateAndGet(requests.get() - before, Math::min);
+                least.accumulateAndGet(CountingSockets.requests() - before, Math::min);
             }));
         }
-        assertThat(account.rows()).hasSize(20).isEqualTo(account.call().amounts());
+        assertThat(account.rows()).hasSize(CALLS).isEqualTo(account.call().amounts());
         return least.get();
     }
 
@@ -118,7 +112,7 @@ class TransactionCostClusterTest {
                         Thread::startVirtualThread)
                 .join();
         }))).hasMessageContaining("2000 ms (PostgreSQL's idle_in_transaction_session_timeout)");
-        await().ignoreExceptions().untilAsserted(() -> assertThat(account.call().amounts()).hasSize(20));
+        await().ignoreExceptions().untilAsserted(() -> assertThat(account.call().amounts()).hasSize(CALLS));
     }
 
     @Test
@@ -126,7 +120,7 @@ class TransactionCostClusterTest {
         Handle receiver = limited.create("durable");
         HubMessage later = receiver.message((a) -> a.add(1)).after(Duration.ofDays(1));
         assertThat(roundTrips(limited.create("durable"), (a) -> a.hub().send(later))).isEqualTo(2);
-        assertThat(receiver.inbox()).hasSize(20);
+        assertThat(receiver.inbox()).hasSize(CALLS);
     }
 
     @Test
@@ -135,11 +129,11 @@ class TransactionCostClusterTest {
         BlockingQueue<Integer> trips = new LinkedBlockingQueue<>();
         String booking = script((a) -> {
             a.book(a.amounts().size());
-            int before = requests.get();
+            int before = CountingSockets.requests();
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
                 public void afterCommit() {
-                    trips.add(requests.get() - before);
+                    trips.add(CountingSockets.requests() - before);
                 }
             });
         });
@@ -162,14 +156,30 @@ class TransactionCostClusterTest {
     }
 
     @Test
-    void idleTimeoutThatIsTooLongOrOnlySetForASessionSavesNothing() throws Refused {
+    void defaultsNeedTwoRoundTripsAndStillReleaseLocks() throws Refused {
         admin.execute("create database other");
-        String url = server.url().replace("/postgres", "/other") + OBSERVED;
-        try (AccountCluster cluster = new AccountCluster(
-                url + "&options=-c%20idle_in_transaction_session_timeout=24h")) {
-            assertThat(roundTrips(cluster.create("durable"))).isEqualTo(3);
+        try (AccountCluster cluster = new AccountCluster(server.url().replace("/postgres", "/other") + OBSERVED,
+                "processhub.durability.transaction-idle-timeout=2s")) {
+            Handle account = cluster.create("durable");
+            assertThat(roundTrips(account)).isEqualTo(2);
+            String stalling = script((a) -> {
+                a.book(100);
+                // This statement waits for the lock on the uncommitted row.
+                CompletableFuture
+                    .runAsync(() -> cluster.jdbc().update("insert into ledger values (?, 100)", account.id()),
+                            Thread::startVirtualThread)
+                    .join();
+            });
+            assertThatThrownBy(() -> account.call().transactional(stalling))
+                .hasMessageContaining("2000 ms (processhub.durability.transaction-idle-timeout)");
+            await().ignoreExceptions().untilAsserted(() -> assertThat(account.call().amounts()).hasSize(CALLS));
         }
-        try (AccountCluster cluster = new AccountCluster(url,
+    }
+
+    @Test
+    void idleTimeoutThatIsOnlySetForASessionSavesNothing() throws Refused {
+        admin.execute("create database session");
+        try (AccountCluster cluster = new AccountCluster(server.url().replace("/postgres", "/session") + OBSERVED,
                 "spring.datasource.hikari.connection-init-sql=set idle_in_transaction_session_timeout = 9000")) {
             assertThat(roundTrips(cluster.create("durable"))).isEqualTo(4);
         }
@@ -308,47 +318,6 @@ class TransactionCostClusterTest {
             jdbc.execute("select pg_reload_conf()");
             raised.join();
         }
-    }
-
-    /** Observes the driver's requests. The driver uses only the first method. */
-    public static final class Sockets extends SocketFactory {
-
-        @Override
-        public Socket createSocket() {
-            return new Socket() {
-                @Override
-                public OutputStream getOutputStream() throws IOException {
-                    return new FilterOutputStream(super.getOutputStream()) {
-                        @Override
-                        public void write(byte[] bytes, int offset, int length) throws IOException {
-                            requests.set(requests.get() + 1);
-                            this.out.write(bytes, offset, length);
-                        }
-                    };
-                }
-            };
-        }
-
-        @Override
-        public Socket createSocket(String host, int port) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(InetAddress host, int port) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(String host, int port, InetAddress local, int localPort) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) {
-            throw new UnsupportedOperationException();
-        }
-
     }
 
 }

@@ -25,6 +25,8 @@ public final class CombinedStatements {
 
     static final CombinedStatements INSTANCE = new CombinedStatements();
 
+    private static final String MEETS = "(e.epoch = ? and e.version between ? and ?)";
+
     private static final Set<String> NUMERIC = Set.of("sent_at", "due_at", "attempts", "ready_at", "poll_at",
             "retry_at");
 
@@ -38,8 +40,14 @@ public final class CombinedStatements {
      * Plain SQL cannot raise an error, but a failed cast shows its text in the server's
      * log.
      */
-    private static final String FAIL_UNLESS_WRITTEN = "select cast(case when count(*) = 1 then '1'"
-            + " else 'ProcessHub has fenced this transaction' end as integer) from written";
+    private static final String FAIL_UNLESS = "cast(case when %s then '1' else 'ProcessHub has fenced this transaction' end as integer)";
+
+    private static final String FAIL_UNLESS_WRITTEN = "select " + FAIL_UNLESS.formatted("count(*) = 1")
+            + " from written";
+
+    /** Only a row that meets its condition gets the new version. */
+    private static final String REPLACE_OR_FAIL = "version = case when %s then ? else 0 end, epoch = ?, content = ?, alarm_at = ?, written_at = coalesce(?, e.written_at) returning "
+        .formatted(MEETS) + FAIL_UNLESS.formatted("version <> 0");
 
     private static final String GIVEN = "child_key, content, epoch, version, alarm_at, written_at, old_epoch, min_version, max_version";
 
@@ -83,7 +91,7 @@ public final class CombinedStatements {
         return onRow(table, row.key())
             .add("epoch = ?, version = ?, content = ?, alarm_at = ?, written_at = coalesce(?, e.written_at) where ",
                     entry.epoch(), entry.version(), EntityTable.content(entry), EntityTable.alarm(entry),
-                    Sql.nullable((row.writtenAt() != 0) ? row.writtenAt() : null, Types.BIGINT))
+                    writtenAt(row))
             .add(meets(row.expected()))
             .add(" returning version");
     }
@@ -93,8 +101,15 @@ public final class CombinedStatements {
      * condition.
      */
     public Sql replaceOrFail(EntityTable table, Replace row) {
-        return new Sql("with written as (").add(replaceOrRollBack(table, row))
-            .add(") " + FAIL_UNLESS_WRITTEN + " where version = ?", row.entry().version());
+        Entry entry = row.entry();
+        Expected expected = row.expected();
+        return onRow(table, row.key()).add(REPLACE_OR_FAIL, expected.epoch(), expected.minVersion(),
+                expected.maxVersion(), entry.version(), entry.epoch(), EntityTable.content(entry),
+                EntityTable.alarm(entry), writtenAt(row));
+    }
+
+    private static Object writtenAt(Replace row) {
+        return Sql.nullable((row.writtenAt() != 0) ? row.writtenAt() : null, Types.BIGINT);
     }
 
     /**
@@ -116,8 +131,7 @@ public final class CombinedStatements {
     }
 
     private static Sql meets(Expected expected) {
-        return new Sql("(e.epoch = ? and e.version between ? and ?)", expected.epoch(), expected.minVersion(),
-                expected.maxVersion());
+        return new Sql(MEETS, expected.epoch(), expected.minVersion(), expected.maxVersion());
     }
 
     static int replace(SqlSession session, EntityTable table, List<Replace> rows) throws SQLException {

@@ -3,15 +3,17 @@ package io.processhub.internal.storage.jdbc.dialect;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
 
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -39,12 +41,25 @@ public final class Dialects {
                 ? ClassUtils.resolveClassName("com.zaxxer.hikari.pool.ProxyConnection", Dialects.class.getClassLoader())
                 : null;
 
+    /** The methods of each driver's connection. Some are called in every transaction. */
+    private static final ClassValue<Map<String, Optional<Method>>> METHODS = new ClassValue<>() {
+        @Override
+        protected Map<String, Optional<Method>> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
+        }
+    };
+
     private Dialects() {
     }
 
     /** Return the dialect for a JDBC product name. */
     public static Optional<Dialect> find(String product) {
-        return ALL.stream().filter((dialect) -> dialect.product().equalsIgnoreCase(product)).findFirst();
+        for (Dialect dialect : ALL) {
+            if (dialect.product().equalsIgnoreCase(product)) {
+                return Optional.of(dialect);
+            }
+        }
+        return Optional.empty();
     }
 
     public static Dialect of(Connection connection) throws SQLException {
@@ -93,7 +108,25 @@ public final class Dialects {
         Connection target = DataSourceUtils.getTargetConnection(connection);
         Connection pooled = (HIKARI_PROXY != null && HIKARI_PROXY.isInstance(target)) ? target.unwrap(Connection.class)
                 : target;
-        return CONNECTION_TYPES.stream().anyMatch((type) -> type.isInstance(pooled)) && pooled == physical(pooled);
+        for (Class<?> type : CONNECTION_TYPES) {
+            if (type.isInstance(pooled)) {
+                return pooled == physical(pooled);
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Prepare a connection that a pool is about to hand out, so that only a child's
+     * transaction finds the hub's idle limit on it. Never throws: a connection that does
+     * not respond is closed.
+     * @param pooled the connection that the pool manages. A vendor's wrapper is ignored,
+     * because it can switch between sessions.
+     * @param limited whether a child's transaction is about to limit its idle time
+     * @param timeout how long the borrower may be delayed
+     */
+    public static void borrowed(Connection pooled, boolean limited, Duration timeout) {
+        PostgresIdleTimeout.borrowed(pooled, limited, timeout);
     }
 
     /** Return the server's ID of the session of a driver's connection, or -1. */
@@ -110,10 +143,12 @@ public final class Dialects {
      * Call a method of a driver's connection, and return {@code null} if there is none.
      */
     static @Nullable Object call(Connection physical, String name, String... arguments) {
-        Class<?>[] types = Collections.nCopies(arguments.length, String.class).toArray(Class<?>[]::new);
-        Method method = ClassUtils.getMethodIfAvailable(physical.getClass(), name, types);
-        return (method != null && method.trySetAccessible())
-                ? ReflectionUtils.invokeMethod(method, physical, (Object[]) arguments) : null;
+        Method method = METHODS.get(physical.getClass()).computeIfAbsent(name, (_) -> {
+            Class<?>[] types = Collections.nCopies(arguments.length, String.class).toArray(Class<?>[]::new);
+            return Optional.ofNullable(ClassUtils.getMethodIfAvailable(physical.getClass(), name, types))
+                .filter(Method::trySetAccessible);
+        }).orElse(null);
+        return (method != null) ? ReflectionUtils.invokeMethod(method, physical, (Object[]) arguments) : null;
     }
 
 }

@@ -69,7 +69,7 @@ public final class PoolerCheck {
     }
 
     /** A pooler gives the driver a process ID of its own. */
-    private static boolean isDirect(Connection physical) throws SQLException {
+    static boolean isDirect(Connection physical) throws SQLException {
         return Sql.query(physical, "select pg_backend_pid()", (row) -> row.getLong(1))
             .contains(Dialects.sessionId(physical));
     }

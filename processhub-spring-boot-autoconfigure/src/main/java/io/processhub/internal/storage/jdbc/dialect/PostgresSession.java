@@ -6,18 +6,13 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.WeakHashMap;
 
-import io.processhub.internal.support.time.Time;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.util.ConcurrentLruCache;
 
 /**
@@ -26,8 +21,6 @@ import org.springframework.util.ConcurrentLruCache;
  * triggers.
  */
 final class PostgresSession extends SqlSession {
-
-    private static final String IDLE_TIMEOUT = "idle_in_transaction_session_timeout";
 
     /**
      * The server's function that has issued a warning, as PostgreSQL's driver reports it.
@@ -40,15 +33,6 @@ final class PostgresSession extends SqlSession {
 
     private static final List<String> PLANNER_AND_LOCKS = List.of("enable_seqscan", "plan_cache_mode", LOCK_TIMEOUT);
 
-    /** An administrator or the application can change the idle timeout of a session. */
-    private static final Duration OWN_TIMEOUT_AGE = Duration.ofMinutes(1);
-
-    /**
-     * The idle timeout of each of the application's connections. If it is short enough, a
-     * transaction needs no round trip to set the hub's.
-     */
-    private static final Map<Connection, OwnTimeout> ownTimeouts = Collections.synchronizedMap(new WeakHashMap<>());
-
     private static final ConcurrentLruCache<SharedText, String> sharedTexts = new ConcurrentLruCache<>(256,
             PostgresSession::borrowSettings);
 
@@ -60,9 +44,6 @@ final class PostgresSession extends SqlSession {
     private boolean flushes = true;
 
     private boolean readOnly;
-
-    private record OwnTimeout(Duration timeout, long validUntil) {
-    }
 
     /**
      * A statement within the application's transaction.
@@ -201,50 +182,39 @@ final class PostgresSession extends SqlSession {
     private void beginAt(String isolation) throws SQLException {
         super.begin();
         this.pendingSettings = "set transaction isolation level " + isolation + "; " + settings() + "; "
-                + idleLimit(idleTimeBeforeCommit(timeout())) + "; ";
+                + PostgresIdleTimeout.setLocal(idleTimeBeforeCommit(timeout())) + "; ";
     }
 
     @Override
     public boolean limitIdleTime(Duration limit, Duration maxOwn) throws SQLException {
-        OwnTimeout known = ownTimeouts.get(Dialects.physical(connection()));
-        Duration own = (known != null && !Time.hasPassed(known.validUntil()) && known.timeout().compareTo(maxOwn) <= 0)
-                ? known.timeout() : setIdleTime(limit, maxOwn);
-        if (own != null) {
-            recordOwnIdleLimit(own, "PostgreSQL's " + IDLE_TIMEOUT);
+        PostgresIdleTimeout.Applied applied = PostgresIdleTimeout.of(Dialects.physical(connection()))
+            .apply(this, limit, maxOwn);
+        this.readOnly = applied.readOnly();
+        if (applied.own() != null) {
+            recordOwnIdleLimit(applied.own(), "PostgreSQL's " + PostgresIdleTimeout.SETTING);
             return false;
         }
         recordIdleLimit(limit);
         return true;
     }
 
-    /** Return the connection's own timeout, if that stays in force. */
-    private @Nullable Duration setIdleTime(Duration limit, Duration maxOwn) throws SQLException {
-        // A select would take the transaction's snapshot too early.
-        List<String> shown = query(
-                new Sql("show " + IDLE_TIMEOUT + "; show transaction_read_only; " + idleLimit(limit)),
-                (row) -> row.getString(1));
-        Duration own = DurationStyle.SIMPLE.parse(shown.getFirst().replace("min", "m"));
-        this.readOnly = shown.getLast().equals("on");
-        if (own.isZero() || own.compareTo(maxOwn) > 0) {
-            return null;
-        }
-        List<String> configured = query(
-                new Sql("set local " + IDLE_TIMEOUT + " to default; show " + IDLE_TIMEOUT + "; " + idleLimit(own)),
-                (row) -> row.getString(1));
-        // Behind a proxy, the next transaction may lack what was only set for a session.
-        if (!this.readOnly && configured.getFirst().equals(shown.getFirst())) {
-            ownTimeouts.put(Dialects.physical(connection()), new OwnTimeout(own, Time.after(OWN_TIMEOUT_AGE)));
-        }
-        return own;
-    }
-
-    private static String idleLimit(Duration limit) {
-        return "set local " + IDLE_TIMEOUT + " = " + limit.toMillis();
-    }
-
     @Override
-    public boolean isReadOnly() {
-        return this.readOnly;
+    public void passToApplication() throws SQLException {
+        Connection physical = Dialects.physical(connection());
+        // Leaving a transaction that is still open would commit it.
+        if (physical.getAutoCommit() || dialect().queryBeginsTransaction(physical)) {
+            PostgresIdleTimeout.of(physical).passToOtherWork(physical, timeout());
+        }
+    }
+
+    /**
+     * The server reports a change of its default by itself, so this also works for a
+     * transaction that has needed no round trip for its idle timeout.
+     */
+    @Override
+    public boolean isReadOnly() throws SQLException {
+        return this.readOnly || "on".equals(
+                Dialects.call(Dialects.physical(connection()), "getParameterStatus", "default_transaction_read_only"));
     }
 
     @Override
@@ -271,12 +241,13 @@ final class PostgresSession extends SqlSession {
      * borrows no settings, and the driver enforces its timeout.
      */
     private static boolean isPlain(String sql) {
-        return sql.startsWith("insert ") || sql.startsWith("show ") || sql.startsWith("set local idle");
+        return sql.startsWith("insert ") || sql.startsWith("show ") || sql.startsWith("set ");
     }
 
     /** Adapt a statement to the application's transaction. */
     private static String borrowSettings(SharedText text) {
-        String idle = text.shortensIdleTime() ? idleLimit(idleTimeBeforeCommit(text.timeout())) + "; " : "";
+        String idle = text.shortensIdleTime()
+                ? PostgresIdleTimeout.setLocal(idleTimeBeforeCommit(text.timeout())) + "; " : "";
         if (text.borrowed().isEmpty()) {
             return idle + text.sql();
         }

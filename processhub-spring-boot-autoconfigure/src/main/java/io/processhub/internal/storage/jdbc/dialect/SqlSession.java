@@ -329,9 +329,16 @@ public class SqlSession {
     }
 
     /**
-     * Return whether {@link #limitIdleTime} has found the transaction to be read-only.
+     * Remove a limit that was left for the next transaction of a child, because other
+     * work comes first.
      */
-    public boolean isReadOnly() {
+    public void passToApplication() throws SQLException {
+    }
+
+    /**
+     * Return whether the session is known to be read-only, without a round trip.
+     */
+    public boolean isReadOnly() throws SQLException {
         return false;
     }
 

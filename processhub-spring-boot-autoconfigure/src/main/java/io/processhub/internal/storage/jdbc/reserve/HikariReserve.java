@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +66,8 @@ final class HikariReserve implements AutoCloseable {
 
     private final ConnectionBudget budget;
 
+    private final HikariBorrowers borrowers;
+
     private final Candidates candidates = new Candidates();
 
     /**
@@ -93,6 +96,7 @@ final class HikariReserve implements AutoCloseable {
                 "lastAccessed"));
         ReflectionUtils.makeAccessible(this.lastReturn);
         this.budget = new ConnectionBudget(pool::getMaximumPoolSize);
+        this.borrowers = new HikariBorrowers(pool);
     }
 
     private static ConcurrentBag<?> entriesOf(HikariDataSource pool) {
@@ -105,6 +109,7 @@ final class HikariReserve implements AutoCloseable {
 
     /** Make the reserve available to the current thread. */
     void attach() {
+        this.borrowers.observe();
         this.preferred.set(this.candidates);
     }
 
@@ -116,10 +121,10 @@ final class HikariReserve implements AutoCloseable {
         long end = Time.nanos() + TimeUnit.MILLISECONDS.toNanos(this.pool.getConnectionTimeout());
         this.preferred.remove();
         try {
-            return (work != null) ? borrowWithinBudget(work, end) : poll(end, () -> borrowInTurn(end));
+            return (work != null) ? borrowWithinBudget(work, end) : poll(end, () -> borrowInOrder(end));
         }
         finally {
-            attach();
+            this.preferred.set(this.candidates);
         }
     }
 
@@ -193,6 +198,20 @@ final class HikariReserve implements AutoCloseable {
         if (!this.queue.tryLock(end - Time.nanos(), TimeUnit.NANOSECONDS)) {
             return borrowFromPool(end);
         }
+        return borrowAsFirst(end);
+    }
+
+    /**
+     * Do the same for a request that has only just begun. Those ahead of it time out
+     * earlier, so it needs no timer of its own while it queues.
+     */
+    private @Nullable IConcurrentBagEntry borrowInOrder(long end) throws SQLException, InterruptedException {
+        this.queue.lockInterruptibly();
+        return borrowAsFirst(end);
+    }
+
+    /** Poll both pools, and then leave the queue. */
+    private @Nullable IConcurrentBagEntry borrowAsFirst(long end) throws SQLException, InterruptedException {
         try {
             while (true) {
                 IConcurrentBagEntry entry = (this.size < 1 || hasRoom(this.pool)) ? borrowFromPool(end)
@@ -208,8 +227,24 @@ final class HikariReserve implements AutoCloseable {
         }
     }
 
+    /**
+     * Prefer the pool's last connections. Other threads prefer its first, so that a
+     * connection tends to keep the children's idle limit while the pool has room.
+     */
     private @Nullable IConcurrentBagEntry borrowFromPool(long end) throws InterruptedException {
-        return this.entries.borrow(attemptMillis(end), TimeUnit.MILLISECONDS);
+        List<@Nullable Object> lastFirst = new ArrayList<>();
+        this.entries.values().forEach((entry) -> lastFirst.add(candidate(entry)));
+        this.preferred.set(lastFirst);
+        try {
+            return this.entries.borrow(attemptMillis(end), TimeUnit.MILLISECONDS);
+        }
+        finally {
+            this.preferred.remove();
+        }
+    }
+
+    private Object candidate(IConcurrentBagEntry entry) {
+        return this.weak ? new WeakReference<>(entry) : entry;
     }
 
     private static long attemptMillis(long end) {
@@ -313,7 +348,7 @@ final class HikariReserve implements AutoCloseable {
             try {
                 IConcurrentBagEntry entry = borrow(work);
                 entry.setState(IConcurrentBagEntry.STATE_NOT_IN_USE);
-                return HikariReserve.this.weak ? new WeakReference<>(entry) : entry;
+                return candidate(entry);
             }
             catch (SQLException | InterruptedException ex) {
                 throw rethrow(ex);

@@ -117,8 +117,10 @@ public final class JoinedSession {
     /**
      * Restore the connection for its pool, and explain its loss if an idle timeout can
      * have caused one.
+     * @param staysInUse whether the application may use the connection again before it
+     * returns to its pool
      */
-    public @Nullable String release() {
+    public @Nullable String release(boolean staysInUse) {
         // Wait for a ping that is in flight, and send no other.
         synchronized (this) {
             this.released.countDown();
@@ -126,6 +128,9 @@ public final class JoinedSession {
         String exceeded = this.keptAlive ? null : this.session.exceededIdleLimit();
         try {
             this.session.restoreIdleTime();
+            if (staysInUse) {
+                this.session.passToApplication();
+            }
             if ((this.session.isReadOnly() && !this.session.connection().isReadOnly()) || this.rejected) {
                 // The pool would otherwise keep a connection to a replica or a former
                 // primary.
