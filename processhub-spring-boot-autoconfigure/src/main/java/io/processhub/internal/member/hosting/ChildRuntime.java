@@ -77,10 +77,10 @@ public final class ChildRuntime implements IncomingCalls.Mailboxes, Receivers.Ho
     private final StatusOverlayRegistry registry;
 
     /** Create the part without children. */
-    public ChildRuntime(HubSetup setup, MemberContext member, ChildAccess calling) {
+    public ChildRuntime(HubSetup setup, MemberContext member, ChildAccess childAccess) {
         this.setup = setup;
         this.member = member;
-        this.calls = calling.calls();
+        this.calls = childAccess.calls();
         ChildLocator locator = member.locator();
         this.checkpoints = new Checkpoints(setup.states(), setup.listener()::stateLost);
         ExecutionMonitor monitor = new ExecutionMonitor(setup.execution());
@@ -93,15 +93,15 @@ public final class ChildRuntime implements IncomingCalls.Mailboxes, Receivers.Ho
                 new MessageIncidents(setup.listener()::messageIncident));
         this.sender = this.delivery.createSender(setup.hubId(), setup.types().json(), setup.observer());
         RangeRules rules = new RangeRules(member.id(), member.view().records(), member.view()::membersWithSelf);
-        this.threads = new ChildThreads(createHost(monitor, calling.progress()), member.scheduler(),
+        this.threads = new ChildThreads(createHost(monitor, childAccess.progress()), member.scheduler(),
                 locator::isClaimed);
         this.drain = new Drain(setup.hubId(), member.id(), member.view().records(), this.threads, this.runningWork,
                 setup.cluster(), this.incoming::isQuiet);
         SortedRecords sorted = new SortedRecords(member.view().records());
-        this.entityRequests = createEntityRequests(rules, sorted, calling.starts());
+        this.entityRequests = createEntityRequests(rules, sorted, childAccess.starts());
         this.registry = new StatusOverlayRegistry(member.id(), member.view().records(), sorted, this.threads,
                 this.entityRequests, () -> member.gate().isOpen() && member.view().quorum().held());
-        this.checkpoints.onWritten(calling.notifications()::written);
+        this.checkpoints.onWritten(childAccess.notifications()::written);
         this.calls.deliverTo(this.incoming);
     }
 

@@ -67,7 +67,7 @@ public final class EffectExecutor {
     /** The messages that have not been sent yet, by destination node. */
     private final Map<String, List<Message>> outgoing = new LinkedHashMap<>();
 
-    public EffectExecutor(HubSetup setup, MemberContext member, ChildRuntime hosting, Runnable drained) {
+    public EffectExecutor(HubSetup setup, MemberContext member, ChildRuntime childRuntime, Runnable drained) {
         this.setup = setup;
         this.hubId = setup.hubId();
         this.cluster = setup.cluster();
@@ -75,8 +75,8 @@ public final class EffectExecutor {
         this.gate = member.gate();
         this.requests = member.requests();
         this.drained = drained;
-        this.ranges = hosting.ranges();
-        this.threads = hosting.threads();
+        this.ranges = childRuntime.ranges();
+        this.threads = childRuntime.threads();
         this.checkpointCleaner = new CheckpointCleaner(setup.states().store(), setup.types(), this.view.records(),
                 member.lease().isRequired());
     }

@@ -32,9 +32,9 @@ final class CallOnlyMember implements Participation, Cluster.Listener {
 
     private final WorkerView workers;
 
-    private final ChildRuntime hosting;
+    private final ChildRuntime childRuntime;
 
-    private final ChildAccess calling;
+    private final ChildAccess childAccess;
 
     private final Erasures erasures;
 
@@ -44,13 +44,13 @@ final class CallOnlyMember implements Participation, Cluster.Listener {
      * Create an instance.
      * @param lost called with the reason if the cluster is lost permanently
      */
-    CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, ChildRuntime hosting, ChildAccess calling,
+    CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, ChildRuntime childRuntime, ChildAccess childAccess,
             Erasures erasures, Consumer<String> lost) {
         this.cluster = cluster;
         this.gate = gate;
         this.workers = workers;
-        this.hosting = hosting;
-        this.calling = calling;
+        this.childRuntime = childRuntime;
+        this.childAccess = childAccess;
         this.erasures = erasures;
         this.lost = lost;
     }
@@ -66,7 +66,7 @@ final class CallOnlyMember implements Participation, Cluster.Listener {
     public void stop(Duration timeout) throws InterruptedException {
         this.gate.shut();
         this.workers.job().cancel();
-        this.hosting.delivery().cancellations().flush();
+        this.childRuntime.delivery().cancellations().flush();
         Polling.await(this.cluster::isIdle, Duration.ofSeconds(1));
         this.cluster.close();
     }
@@ -75,17 +75,17 @@ final class CallOnlyMember implements Participation, Cluster.Listener {
     public void received(Message message) {
         switch (message) {
             case ErasureMessage erasure -> this.erasures.receive(erasure);
-            case EntityMessage entities -> this.hosting.entityRequests().directory().receive(entities);
-            case LimitMessage.Activity activity -> this.hosting.delivery().receive(activity);
-            case CallMessage call -> this.calling.calls().receive(call);
-            case Message.Watching watching -> this.calling.notifications().receive(watching);
-            case Message.Progress progress -> this.calling.notifications().receive(progress);
+            case EntityMessage entities -> this.childRuntime.entityRequests().directory().receive(entities);
+            case LimitMessage.Activity activity -> this.childRuntime.delivery().receive(activity);
+            case CallMessage call -> this.childAccess.calls().receive(call);
+            case Message.Watching watching -> this.childAccess.notifications().receive(watching);
+            case Message.Progress progress -> this.childAccess.notifications().receive(progress);
             case Message.RegistryBuckets buckets -> this.workers.receive(buckets);
             case Message.WorkerStatus status -> {
                 if (!this.workers.members().contains(status.member())) {
-                    this.calling.notifications().renewSoon();
+                    this.childAccess.notifications().renewSoon();
                 }
-                this.hosting.delivery().limits().introduced(status.member().id(), status.limits());
+                this.childRuntime.delivery().limits().introduced(status.member().id(), status.limits());
                 this.workers.receive(status);
             }
             case VotingMessage.RemovalRequest request -> {
@@ -101,8 +101,8 @@ final class CallOnlyMember implements Participation, Cluster.Listener {
 
     @Override
     public void nodesChanged(String self, List<String> nodes) {
-        this.calling.notifications().nodesChanged(self, nodes);
-        this.hosting.delivery().cancellations().workersChanged(nodes);
+        this.childAccess.notifications().nodesChanged(self, nodes);
+        this.childRuntime.delivery().cancellations().workersChanged(nodes);
         this.workers.nodesChanged(self, nodes);
     }
 
@@ -113,13 +113,13 @@ final class CallOnlyMember implements Participation, Cluster.Listener {
     @Override
     public void undelivered(Message message) {
         if (message instanceof CallMessage.Calls calls) {
-            this.calling.calls().undelivered(calls);
+            this.childAccess.calls().undelivered(calls);
         }
     }
 
     @Override
     public void absent(String node) {
-        this.calling.notifications().absent(node);
+        this.childAccess.notifications().absent(node);
         this.workers.absent(node);
     }
 

@@ -136,7 +136,7 @@ final class CallProxies implements Hub.Calls {
         }
         Duration timeout = Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT);
         DueMessages messages = cannotReceiveMessages(EntityKeys.type(key)) ? null
-                : this.hub.run().hosting().sender().dueMessagesTo(key);
+                : this.hub.run().childRuntime().sender().dueMessagesTo(key);
         if (messages == null) {
             return this.hub.order()
                 .delete(key, null, timeout, () -> withoutResult(call(key, DELETE, new Object[0], timeout, null)));
@@ -182,7 +182,7 @@ final class CallProxies implements Hub.Calls {
             StateWatch.Listener<ChildProgress<P>> listener) {
         ChildKey key = (api != null) ? entityKey(api, id, CallOptions.defaults()) : ChildKey.of(id);
         StateWatch watch = this.hub.watches().progress().watch(key, valueType, this.types.json(), listener);
-        this.hub.run().calling().notifications().flush();
+        this.hub.run().childAccess().notifications().flush();
         if (EventLoops.mayBlock()) {
             // Work that another member starts could still overtake the subscription.
             this.hub.watches().progress().read(key);
@@ -192,7 +192,7 @@ final class CallProxies implements Hub.Calls {
 
     @Override
     public String send(HubMessage message) {
-        return this.hub.run().hosting().sender().send(message, this::receiver);
+        return this.hub.run().childRuntime().sender().send(message, this::receiver);
     }
 
     @Override
@@ -203,7 +203,7 @@ final class CallProxies implements Hub.Calls {
     @Override
     public void cancelMessage(@Nullable Class<?> api, String id, String name, boolean interrupt) {
         this.hub.run()
-            .hosting()
+            .childRuntime()
             .sender()
             .cancel((api != null) ? entityKey(api, id, CallOptions.defaults()) : ChildKey.of(id), name, interrupt);
     }

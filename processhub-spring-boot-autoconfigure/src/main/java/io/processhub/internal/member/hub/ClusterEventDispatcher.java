@@ -28,9 +28,9 @@ final class ClusterEventDispatcher implements Cluster.Listener {
 
     private final StallReports stalls;
 
-    private final ChildRuntime hosting;
+    private final ChildRuntime childRuntime;
 
-    private final ChildAccess calling;
+    private final ChildAccess childAccess;
 
     private final StateMaintenance states;
 
@@ -45,13 +45,13 @@ final class ClusterEventDispatcher implements Cluster.Listener {
     private final Consumer<String> lost;
 
     ClusterEventDispatcher(HubView view, OperatorCommandRouter operatorCommands, StallReports stalls,
-            ChildRuntime hosting, ChildAccess calling, StateMaintenance states, SourceRefreshes refreshes,
+            ChildRuntime childRuntime, ChildAccess childAccess, StateMaintenance states, SourceRefreshes refreshes,
             CallerUpdates callers, Erasures erasures, AddressWatch address, Consumer<String> lost) {
         this.view = view;
         this.operatorCommands = operatorCommands;
         this.stalls = stalls;
-        this.hosting = hosting;
-        this.calling = calling;
+        this.childRuntime = childRuntime;
+        this.childAccess = childAccess;
         this.states = states;
         this.refreshes = refreshes;
         this.callers = callers;
@@ -62,7 +62,7 @@ final class ClusterEventDispatcher implements Cluster.Listener {
 
     @Override
     public void anyNodeChanged(String self, List<String> nodes) {
-        this.calling.notifications().nodesChanged(self, nodes);
+        this.childAccess.notifications().nodesChanged(self, nodes);
         this.callers.nodesChanged(nodes);
     }
 
@@ -70,7 +70,7 @@ final class ClusterEventDispatcher implements Cluster.Listener {
     public void nodesChanged(String self, List<String> nodes) {
         this.address.check();
         this.states.nodesChanged(nodes);
-        this.hosting.delivery().cancellations().workersChanged(nodes);
+        this.childRuntime.delivery().cancellations().workersChanged(nodes);
         this.view.post(new CoordinatorInput.NodesChanged(self, nodes));
     }
 
@@ -83,21 +83,21 @@ final class ClusterEventDispatcher implements Cluster.Listener {
     public void received(Message message) {
         switch (message) {
             case Message.Hello hello -> {
-                this.hosting.delivery().limits().introduced(hello.member().id(), hello.profile().limits());
+                this.childRuntime.delivery().limits().introduced(hello.member().id(), hello.profile().limits());
                 this.states.introduced(hello.member().node());
-                this.calling.notifications().renewSoon();
+                this.childAccess.notifications().renewSoon();
                 this.view.post(new CoordinatorInput.Received(hello));
             }
-            case Message.Watching watching -> this.calling.notifications().receive(watching);
-            case Message.Progress progress -> this.calling.notifications().receive(progress);
+            case Message.Watching watching -> this.childAccess.notifications().receive(watching);
+            case Message.Progress progress -> this.childAccess.notifications().receive(progress);
             case Message.Withdrawn withdrawn ->
-                withdrawn.hints().forEach(this.hosting.delivery().cancellations()::receive);
+                withdrawn.hints().forEach(this.childRuntime.delivery().cancellations()::receive);
             case Message.PollWorker poll -> this.callers.receive(poll);
             case Message.Stalls report -> this.stalls.receive(report);
             case ErasureMessage erasure -> this.erasures.receive(erasure);
-            case EntityMessage entities -> this.hosting.entityRequests().directory().receive(entities);
-            case LimitMessage limited -> this.hosting.delivery().receive(limited);
-            case CallMessage call -> this.calling.calls().receive(call);
+            case EntityMessage entities -> this.childRuntime.entityRequests().directory().receive(entities);
+            case LimitMessage limited -> this.childRuntime.delivery().receive(limited);
+            case CallMessage call -> this.childAccess.calls().receive(call);
             case Message.Operate command -> this.operatorCommands.receive(command);
             case Message.PollSource _, Message.SourcePolled _ -> this.refreshes.receive(message);
             default -> this.view.post(new CoordinatorInput.Received(message));
@@ -107,13 +107,13 @@ final class ClusterEventDispatcher implements Cluster.Listener {
     @Override
     public void undelivered(Message message) {
         if (message instanceof CallMessage.Calls calls) {
-            this.calling.calls().undelivered(calls);
+            this.childAccess.calls().undelivered(calls);
         }
     }
 
     @Override
     public void absent(String node) {
-        this.calling.notifications().absent(node);
+        this.childAccess.notifications().absent(node);
         this.view.post(new CoordinatorInput.Absent(node));
     }
 

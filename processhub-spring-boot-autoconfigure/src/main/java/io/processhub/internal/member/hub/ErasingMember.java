@@ -121,8 +121,8 @@ final class ErasingMember implements ErasureHost {
     @Override
     public List<ChildKey> listActive(String prefix) {
         EntityMessage.EntityFilter filter = new EntityMessage.EntityFilter("", prefix, "", Integer.MAX_VALUE);
-        List<ChildRecord> active = new ArrayList<>(this.run.hosting().entityRequests().directory().listAll(filter));
-        this.run.hosting().registry().forEachRecord((row) -> {
+        List<ChildRecord> active = new ArrayList<>(this.run.childRuntime().entityRequests().directory().listAll(filter));
+        this.run.childRuntime().registry().forEachRecord((row) -> {
             if (!row.isRemoved() && filter.matches(row.key())) {
                 active.add(row);
             }
@@ -133,7 +133,7 @@ final class ErasingMember implements ErasureHost {
     @Override
     public Set<ChildKey> findActive(Collection<ChildKey> children) {
         Set<ChildKey> active = new HashSet<>(children);
-        this.run.hosting().registry().findEntities(children).forEach((key, row) -> {
+        this.run.childRuntime().registry().findEntities(children).forEach((key, row) -> {
             if (row.flatMap(ChildRecord::active)
                 .filter((claim) -> claim.state() != Claim.State.FAILED && claim.state() != Claim.State.RESTARTING)
                 .isEmpty()) {
@@ -145,7 +145,7 @@ final class ErasingMember implements ErasureHost {
 
     @Override
     public List<ChildKey> rememberedIn(ChildKey range) {
-        return this.run.hosting().ranges().rememberedIn(range);
+        return this.run.childRuntime().ranges().rememberedIn(range);
     }
 
     @Override
@@ -160,23 +160,23 @@ final class ErasingMember implements ErasureHost {
 
     @Override
     public void deleted(ChildKey entity) {
-        this.run.calling().notifications().written(entity);
+        this.run.childAccess().notifications().written(entity);
     }
 
     @Override
     public void passivate(List<ChildKey> entities) {
         // The next pass finds an entity that has not ended.
-        this.run.hosting().entityRequests().stop(entities).join();
+        this.run.childRuntime().entityRequests().stop(entities).join();
     }
 
     @Override
     public void announceWithdrawals() {
-        this.run.hosting().delivery().cancellations().announce(Withdrawal.ANY);
+        this.run.childRuntime().delivery().cancellations().announce(Withdrawal.ANY);
     }
 
     @Override
     public Map<StoredMessage, MessageWait> explain(List<String> slots) {
-        MessageDelivery delivery = this.run.hosting().delivery();
+        MessageDelivery delivery = this.run.childRuntime().delivery();
         List<StoredMessage> messages = delivery.requireDatabase().messages().findAll(slots);
         Iterator<MessageWait> waits = delivery.inspector().explain(messages).iterator();
         Map<StoredMessage, MessageWait> explained = new LinkedHashMap<>();
@@ -191,7 +191,7 @@ final class ErasingMember implements ErasureHost {
 
     @Override
     public ErasedMessages messages() {
-        return this.run.hosting().delivery().erased();
+        return this.run.childRuntime().delivery().erased();
     }
 
 }

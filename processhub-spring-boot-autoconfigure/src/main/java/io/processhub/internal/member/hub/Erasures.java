@@ -77,7 +77,7 @@ final class Erasures {
      * Reject an erasure that selects the message that the current thread is executing.
      */
     void requireNotSelected(ErasureSelector selector) {
-        StoredMessage message = ChildIdentity.currentMessageIn(this.run.hosting().threads().monitor());
+        StoredMessage message = ChildIdentity.currentMessageIn(this.run.childRuntime().threads().monitor());
         if (message != null && new ErasureScope(selector).concerns(message)) {
             throw new ProcessHubException("Cannot erase " + selector
                     + " from a message that this erasure selects, because"
@@ -159,7 +159,7 @@ final class Erasures {
                 switch (request.step()) {
                     case HOLD -> this.setup.cluster().send(request.replyTo(), hold(request));
                     case RUN, PREVIEW -> this.setup.cluster().send(request.replyTo(), runForCaller(request));
-                    case RELEASE -> this.run.hosting().delivery().erasures().release(request.erasure());
+                    case RELEASE -> this.run.childRuntime().delivery().erasures().release(request.erasure());
                 }
             }
         }
@@ -167,7 +167,7 @@ final class Erasures {
 
     private ErasureResponse hold(ErasureRequest request) {
         ErasureScope scope = new ErasureScope(request.selector());
-        List<UnfinishedWork> unfinished = new ArrayList<>(this.run.hosting().delivery().hold(request.erasure(), scope));
+        List<UnfinishedWork> unfinished = new ArrayList<>(this.run.childRuntime().delivery().hold(request.erasure(), scope));
         this.entities.activating()
             .filter((key) -> scope.hasEntity(key.value()))
             .forEach((key) -> unfinished.add(new UnfinishedWork(key, "")));

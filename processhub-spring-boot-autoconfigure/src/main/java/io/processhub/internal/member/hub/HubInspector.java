@@ -65,7 +65,7 @@ public final class HubInspector {
 
     /** Return this member's checkpoint counts since the hub started. */
     public CheckpointCounts checkpoints() {
-        return run().hosting().checkpoints().counts();
+        return run().childRuntime().checkpoints().counts();
     }
 
     /**
@@ -84,7 +84,7 @@ public final class HubInspector {
 
     /** Return the number of entities that are active on this member. */
     public int activeEntities() {
-        return run().hosting().threads().host().timers().activeEntities();
+        return run().childRuntime().threads().host().timers().activeEntities();
     }
 
     /**
@@ -92,7 +92,7 @@ public final class HubInspector {
      * virtual thread scheduler.
      */
     public Map<ChildKey, String> carrierBlockers() {
-        return run().hosting().threads().carrierStarvation().found();
+        return run().childRuntime().threads().carrierStarvation().found();
     }
 
     /**
@@ -103,30 +103,30 @@ public final class HubInspector {
     }
 
     public MemoryBudget memory() {
-        return run().hosting().checkpoints().memory();
+        return run().childRuntime().checkpoints().memory();
     }
 
     /** Describe the unknown fields of states that have made calls fail, if any have. */
     public @Nullable String unknownFieldsProblem() {
-        return run().hosting().checkpoints().bytes().unknownFieldsProblem();
+        return run().childRuntime().checkpoints().bytes().unknownFieldsProblem();
     }
 
     /** Query the holder of an entity's range for its last move. This method blocks. */
     public Optional<EntityMessage.Arrival> findArrival(ChildKey key) {
-        return run().hosting().entityRequests().findArrival(key);
+        return run().childRuntime().entityRequests().findArrival(key);
     }
 
     /** Query the members for the runs of children. This method blocks. */
     public Map<MemberId, List<ChildHistory>> histories(List<ChildKey> keys, int maxFailures) {
         List<Member> queried = (run().gate().isOpen() && !keys.isEmpty()) ? run().view().members() : List.of();
-        return run().hosting().entityRequests().directory().histories(queried, keys, maxFailures);
+        return run().childRuntime().entityRequests().directory().histories(queried, keys, maxFailures);
     }
 
     /**
      * Query this and some other members for their busiest children. This method blocks.
      */
     public Map<MemberId, List<BusyChild>> busiest(List<Member> queried) {
-        return run().hosting().entityRequests().directory().busiest(queried);
+        return run().childRuntime().entityRequests().directory().busiest(queried);
     }
 
     /**
@@ -144,7 +144,7 @@ public final class HubInspector {
 
     /** Return the blocked calls and stalled starts that the members have reported. */
     public List<Message.Stalls> stalls() {
-        return run().control().map((control) -> control.stalls().all()).orElse(List.of());
+        return run().workerMember().map((workerMember) -> workerMember.stalls().all()).orElse(List.of());
     }
 
     public Vitals vitals() {
@@ -175,7 +175,7 @@ public final class HubInspector {
      * one.
      */
     public boolean hasLoadedRegistry() {
-        return run().control().map(WorkerMember::hasScannedRegistry).orElse(true);
+        return run().workerMember().map(WorkerMember::hasScannedRegistry).orElse(true);
     }
 
     /**

@@ -47,9 +47,9 @@ final class HubRun {
 
     private final MemberContext member;
 
-    private final ChildRuntime hosting;
+    private final ChildRuntime childRuntime;
 
-    private final ChildAccess calling;
+    private final ChildAccess childAccess;
 
     private final Participation participation;
 
@@ -76,16 +76,16 @@ final class HubRun {
                 : CoordinatorView.of(setup, self, clock, firstNumber);
         this.setup = setup;
         this.member = MemberContext.of(setup, self, view, clock, firstNumber);
-        this.calling = ChildAccess.of(setup, this.member);
-        this.hosting = new ChildRuntime(setup, this.member, this.calling);
-        this.work = new PeriodicWork(setup, this.member, this.hosting, this.calling);
+        this.childAccess = ChildAccess.of(setup, this.member);
+        this.childRuntime = new ChildRuntime(setup, this.member, this.childAccess);
+        this.work = new PeriodicWork(setup, this.member, this.childRuntime, this.childAccess);
         this.erasures = new Erasures(this, setup, this.work.entities());
         this.onLost = onLost;
         this.address = new AddressWatch(setup, this.member, this::end);
         this.participation = (view instanceof CoordinatorView coordination)
-                ? new WorkerMember(setup, this.member, coordination, this.hosting, this.calling, this.work, refreshes,
+                ? new WorkerMember(setup, this.member, coordination, this.childRuntime, this.childAccess, this.work, refreshes,
                         this.erasures, this.address, this::end)
-                : new CallOnlyMember(setup.cluster(), gate(), (WorkerView) view, this.hosting, this.calling,
+                : new CallOnlyMember(setup.cluster(), gate(), (WorkerView) view, this.childRuntime, this.childAccess,
                         this.erasures, this::end);
     }
 
@@ -109,7 +109,7 @@ final class HubRun {
         this.setup.listener().accept(new ProcessHubEvent.HubStopping(reason));
         view().post(new CoordinatorInput.Lost(reason));
         // Interrupt the children directly, because the event loop may have a backlog.
-        this.hosting.threads().interruptAll();
+        this.childRuntime.threads().interruptAll();
         failAll();
         this.onLost.run();
     }
@@ -135,7 +135,7 @@ final class HubRun {
         this.member.background().close(reason);
         requests().failAll(reason);
         calls().failAll(reason);
-        this.calling.notifications().disconnect();
+        this.childAccess.notifications().disconnect();
     }
 
     MemberContext member() {
@@ -154,12 +154,12 @@ final class HubRun {
         return this.member.requests();
     }
 
-    ChildRuntime hosting() {
-        return this.hosting;
+    ChildRuntime childRuntime() {
+        return this.childRuntime;
     }
 
-    ChildAccess calling() {
-        return this.calling;
+    ChildAccess childAccess() {
+        return this.childAccess;
     }
 
     Erasures erasures() {
@@ -167,22 +167,22 @@ final class HubRun {
     }
 
     HubCalls calls() {
-        return this.calling.calls();
+        return this.childAccess.calls();
     }
 
     Participation participation() {
         return this.participation;
     }
 
-    /** Return the control part, which a member that only calls lacks. */
-    Optional<WorkerMember> control() {
-        return (this.participation instanceof WorkerMember control) ? Optional.of(control) : Optional.empty();
+    /** Return the part that coordinates children, which a member that only calls lacks. */
+    Optional<WorkerMember> workerMember() {
+        return (this.participation instanceof WorkerMember workerMember) ? Optional.of(workerMember) : Optional.empty();
     }
 
-    /** Return the control part, or throw if this member only calls. */
-    WorkerMember requireControl() {
+    /** Return the part that coordinates children, or throw if this member only calls. */
+    WorkerMember requireWorkerMember() {
         gate().requireWorker();
-        return control().orElseThrow();
+        return workerMember().orElseThrow();
     }
 
     /**
@@ -210,14 +210,14 @@ final class HubRun {
     }
 
     Vitals vitals() {
-        Optional<HubCoordinator> coordinator = control().map(WorkerMember::coordinator);
+        Optional<HubCoordinator> coordinator = workerMember().map(WorkerMember::coordinator);
         Map<String, Integer> stalled = new LinkedHashMap<>();
         coordinator.ifPresent((own) -> own.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count)));
-        return new Vitals(control().map(WorkerMember::loopLag).orElse(Duration.ZERO), this.member.lease().remaining(),
+        return new Vitals(workerMember().map(WorkerMember::loopLag).orElse(Duration.ZERO), this.member.lease().remaining(),
                 coordinator.map((own) -> own.registry().synchronizer().repairs()).orElse(0L),
                 coordinator.map(HubCoordinator::arbiterFailure).orElse(null), this.setup.isArbitrated(), stalled,
                 this.setup.states().store().durableWrites(), this.work.alarms(), this.work.backlog(),
-                this.hosting.threads().host().timers().failedActivation().get(), this.work.undefinedTypes());
+                this.childRuntime.threads().host().timers().failedActivation().get(), this.work.undefinedTypes());
     }
 
 }

@@ -92,9 +92,9 @@ final class HubRuns {
             throw new IllegalStateException("Hub '" + this.setup.hubId()
                     + "' cannot restart because it lost its cluster (" + reason + "). Restart the application.");
         });
-        if (!before.hosting().threads().alive().isEmpty()) {
+        if (!before.childRuntime().threads().alive().isEmpty()) {
             throw new IllegalStateException("Hub '" + this.setup.hubId()
-                    + "' cannot restart until these children have stopped: " + before.hosting().threads().alive());
+                    + "' cannot restart until these children have stopped: " + before.childRuntime().threads().alive());
         }
         return before.member().id();
     }

@@ -105,7 +105,7 @@ public final class LocalHub implements Hub {
         this.reader = new StateReader(children.states(), this.types, () -> run().awaitTrustedDatabase());
         this.watches = new Watches(this.reader, (key) -> run().view().records().find(key),
                 (key) -> childLookups().confirm(key), this::canRead,
-                (key) -> run().calling().notifications().interestChanged(key));
+                (key) -> run().childAccess().notifications().interestChanged(key));
         this.refreshes = new SourceRefreshes(this, this.cluster, this::sources);
         ChildObserver observer = new GuardedObserver(new CallerContext(new GuardedObserver(children.observer()),
                 children.execution().propagateAuthentication()));
@@ -226,7 +226,7 @@ public final class LocalHub implements Hub {
 
     @Override
     public CompletableFuture<StopResult> stop(List<ChildKey> keys) {
-        EntityRequests requests = run().hosting().entityRequests();
+        EntityRequests requests = run().childRuntime().entityRequests();
         requests.locator().gate().requireChanges();
         CompletableFuture<StopResult> result = order().stop(keys, RequestSubmitter.TIMEOUT, () -> requests.stop(keys));
         return guard(result, keys::contains, "stop()");
@@ -250,7 +250,7 @@ public final class LocalHub implements Hub {
 
     @Override
     public CompletableFuture<Void> move(ChildKey key, MemberId target) {
-        return guard(run().hosting().entityRequests().move(key, target),
+        return guard(run().childRuntime().entityRequests().move(key, target),
                 (moved) -> (moved.equals(key) || EntityKeys.isEntity(key) && EntityKeys.isEntity(moved)
                         && EntityRanges.of(moved).equals(EntityRanges.of(key))) && !target.equals(localMember().id()),
                 "move()");
@@ -259,7 +259,7 @@ public final class LocalHub implements Hub {
     @Override
     public CompletableFuture<Void> drain() {
         OperatorCommandRouter.logRequest(this.hubId, "drain " + localMember().id());
-        return guard(run().requireControl().drain(), (_) -> true, "drain()");
+        return guard(run().requireWorkerMember().drain(), (_) -> true, "drain()");
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> guard(CompletableFuture<T> result,
@@ -289,17 +289,17 @@ public final class LocalHub implements Hub {
 
     /** Cordon or uncordon any member. */
     public void cordon(MemberId member, boolean on) {
-        run().requireControl().operatorCommands().execute(member, on ? Operation.CORDON : Operation.UNCORDON, 1);
+        run().requireWorkerMember().operatorCommands().execute(member, on ? Operation.CORDON : Operation.UNCORDON, 1);
     }
 
     /** Change the weight of any member. */
     public void changeWeight(MemberId member, double weight) {
-        run().requireControl().operatorCommands().execute(member, Operation.WEIGHT, weight);
+        run().requireWorkerMember().operatorCommands().execute(member, Operation.WEIGHT, weight);
     }
 
     /** Request that a member hands over all its children and leaves the hub. */
     public void drain(MemberId member) {
-        run().requireControl().operatorCommands().execute(member, Operation.DRAIN, 1);
+        run().requireWorkerMember().operatorCommands().execute(member, Operation.DRAIN, 1);
     }
 
     @Override
@@ -340,7 +340,7 @@ public final class LocalHub implements Hub {
 
     @Override
     public void restart(ChildKey key) {
-        run().hosting().entityRequests().restart(key);
+        run().childRuntime().entityRequests().restart(key);
     }
 
     @Override
@@ -355,7 +355,7 @@ public final class LocalHub implements Hub {
 
     @Override
     public StatusOverlayRegistry registry() {
-        return run().hosting().registry();
+        return run().childRuntime().registry();
     }
 
     @Override
@@ -365,7 +365,7 @@ public final class LocalHub implements Hub {
 
     private ChildLookups childLookups() {
         HubRun current = run();
-        return new ChildLookups(this.hubId, current.member(), current.hosting().registry());
+        return new ChildLookups(this.hubId, current.member(), current.childRuntime().registry());
     }
 
     @Override
@@ -375,7 +375,7 @@ public final class LocalHub implements Hub {
 
     /** Return the children that have a thread here, regardless of the registry. */
     public Set<ChildKey> alive() {
-        return run().hosting().threads().alive();
+        return run().childRuntime().threads().alive();
     }
 
     /**
@@ -383,7 +383,7 @@ public final class LocalHub implements Hub {
      * children.
      */
     public ExecutionMonitor monitor() {
-        return run().hosting().threads().monitor();
+        return run().childRuntime().threads().monitor();
     }
 
     public StateReader states() {
@@ -416,7 +416,7 @@ public final class LocalHub implements Hub {
     }
 
     public MessageDelivery messages() {
-        return run().hosting().delivery();
+        return run().childRuntime().delivery();
     }
 
     /**

@@ -70,9 +70,9 @@ final class PeriodicWork {
 
     private final MemberContext member;
 
-    private final ChildRuntime hosting;
+    private final ChildRuntime childRuntime;
 
-    private final ChildAccess calling;
+    private final ChildAccess childAccess;
 
     private final ChildHost host;
 
@@ -109,23 +109,23 @@ final class PeriodicWork {
 
     private volatile boolean stopped;
 
-    PeriodicWork(HubSetup setup, MemberContext member, ChildRuntime hosting, ChildAccess calling) {
+    PeriodicWork(HubSetup setup, MemberContext member, ChildRuntime childRuntime, ChildAccess childAccess) {
         this.setup = setup;
         this.member = member;
-        this.hosting = hosting;
-        this.calling = calling;
+        this.childRuntime = childRuntime;
+        this.childAccess = childAccess;
         this.callScheduler = new Scheduler("processhub-" + setup.hubId() + "-calls");
-        this.host = hosting.threads().host();
-        this.entityRequests = hosting.entityRequests();
-        this.entities = new Entities(hosting.threads()::isAlive,
-                (key) -> calling.calls().call(key, Reactivation.ACTIVATE, new Object[0], ChildClient.TIMEOUT),
-                (key) -> member.locator().isResponsibleFor(key) && !hosting.delivery().erasures().holds(key),
+        this.host = childRuntime.threads().host();
+        this.entityRequests = childRuntime.entityRequests();
+        this.entities = new Entities(childRuntime.threads()::isAlive,
+                (key) -> childAccess.calls().call(key, Reactivation.ACTIVATE, new Object[0], ChildClient.TIMEOUT),
+                (key) -> member.locator().isResponsibleFor(key) && !childRuntime.delivery().erasures().holds(key),
                 member.background(), setup.types(), setup.states());
-        this.messages = hosting.delivery().createPoller(member.locator()::isResponsibleFor);
-        this.progress = new WorkProgress(member, hosting.delivery().stalls(), this.host.timers(), this.entities);
-        this.states = new StateMaintenance(hosting.threads(), hosting.ranges(), hosting.checkpoints(), setup.types(),
+        this.messages = childRuntime.delivery().createPoller(member.locator()::isResponsibleFor);
+        this.progress = new WorkProgress(member, childRuntime.delivery().stalls(), this.host.timers(), this.entities);
+        this.states = new StateMaintenance(childRuntime.threads(), childRuntime.ranges(), childRuntime.checkpoints(), setup.types(),
                 setup.cluster()::isMerging,
-                new PassivatedEntityLoss(hosting.registry(), hosting.checkpoints(), setup.types()));
+                new PassivatedEntityLoss(childRuntime.registry(), childRuntime.checkpoints(), setup.types()));
         this.undefinedTypes = new UndefinedTypes(setup.states().store(), setup.states().entities().clock(),
                 member.view().records(), () -> member.view().knowsAllNodes() ? member.view().members() : List.of(),
                 member.locator()::isUndefined);
@@ -141,10 +141,10 @@ final class PeriodicWork {
             VirtualThreadSchedulerTuner.INSTANCE.add(this, this.setup.execution().addCarriers());
         }
         watch(Job.every(Job.TICK, "detect pauses", new PauseLog(this.setup.hubId())));
-        this.calling.calls().job().start(this.callScheduler, Duration.ZERO);
+        this.childAccess.calls().job().start(this.callScheduler, Duration.ZERO);
         start(address.job());
         start(this.member.background().job());
-        start(this.calling.notifications().job());
+        start(this.childAccess.notifications().job());
         if (this.member.view() instanceof WorkerView workers) {
             start(workers.job());
         }
@@ -155,12 +155,12 @@ final class PeriodicWork {
         ChildTypes types = this.setup.types();
         watch(Job.every(Job.TICK, "detect deadlocks", this.host.monitor()::checkDeadlocks));
         watch(Job.every(HALF_SECOND, "detect blocked calls", this.host.monitor()::checkCalls));
-        watch(Job.every(Job.TICK, "detect occupied carrier threads", this.hosting.threads().carrierStarvation()));
+        watch(Job.every(Job.TICK, "detect occupied carrier threads", this.childRuntime.threads().carrierStarvation()));
         this.states.open();
         start(this.states.job());
         start(this.host.timers().job());
         if (types.names().stream().map(types::heartbeatTimeout).anyMatch(Objects::nonNull)) {
-            start(this.hosting.threads().heartbeatCheck());
+            start(this.childRuntime.threads().heartbeatCheck());
         }
         if (types.names().stream().anyMatch(types::hasState)) {
             MapMeasurement maps = new MapMeasurement(this.host.checkpoints(),
@@ -176,7 +176,7 @@ final class PeriodicWork {
     private void startRanges(List<String> types, HubView view) {
         // A member without entity types still has to stop the ranges of a removed type.
         BooleanSupplier used = () -> !types.isEmpty() || view.records().hasSeenEntities();
-        startWhen(used, this.hosting.ranges().job());
+        startWhen(used, this.childRuntime.ranges().job());
         startWhen(used, this.undefinedRanges);
         if (!types.isEmpty() && this.host.lease().isRequired()) {
             RangeStarter starter = new RangeStarter(types, view.records(),
@@ -197,7 +197,7 @@ final class PeriodicWork {
             Duration retention = types.retention(type);
             if (retention != null) {
                 poll("apply the retention of entity type '" + type + "'", this.entities.createRetentionSweep(type,
-                        retention, this.calling.calls(), this.setup.cluster().texts()));
+                        retention, this.childAccess.calls(), this.setup.cluster().texts()));
             }
         }
         DurableStateStore durable = this.setup.states().store().durable();
@@ -209,7 +209,7 @@ final class PeriodicWork {
             this.progress.watchMessages(poll("poll the stored messages", this.messages));
             poll("delete expired messages and keys",
                     new MessagePurge(database, this.member.locator()::isResponsibleFor));
-            this.hosting.delivery().jobs().forEach(this::start);
+            this.childRuntime.delivery().jobs().forEach(this::start);
         }
         poll("search for stored types that no member defines", this.undefinedTypes);
         List<String> continuing = types.entityTypes(Object.class).stream().filter(types::worksUncalled).toList();
@@ -247,7 +247,7 @@ final class PeriodicWork {
                 .flatMap((other) -> other.application().types().stream())
                 .allMatch((type) -> type.isEmpty() || this.member.self().knows(type));
             this.undefinedRanges.wake();
-            this.hosting.ranges().job().wake();
+            this.childRuntime.ranges().job().wake();
             this.entityRequests.directory().counts().job().runWithin(Job.TICK);
         }
         this.unstarted.forEach(this::startIfNeeded);
@@ -287,15 +287,15 @@ final class PeriodicWork {
      */
     private double shareOfChildren() {
         double share = (double) this.member.view().records().size() / this.member.view().members().size();
-        return (share == 0) ? 0 : this.hosting.threads().size() / (2 * share);
+        return (share == 0) ? 0 : this.childRuntime.threads().size() / (2 * share);
     }
 
     private DatabaseMaintenance databaseMaintenance(DurableStateStore durable) {
         HubView view = this.member.view();
-        return new DatabaseMaintenance(this.member, this.hosting.registry(), this.host.checkpoints(),
+        return new DatabaseMaintenance(this.member, this.childRuntime.registry(), this.host.checkpoints(),
                 new RegistryComparison(durable, view.records(), this.setup.map(), view::post), () -> {
                     this.states.verifySoon();
-                    this.calling.notifications().renewSoon();
+                    this.childAccess.notifications().renewSoon();
                 });
     }
 

@@ -45,7 +45,7 @@ final class WorkerMember implements Participation {
 
     private final CoordinatorView coordination;
 
-    private final ChildRuntime hosting;
+    private final ChildRuntime childRuntime;
 
     private final ClusterEventDispatcher dispatcher;
 
@@ -69,20 +69,20 @@ final class WorkerMember implements Participation {
      * Create an instance that has not started.
      * @param lost called with the reason if the cluster is lost permanently
      */
-    WorkerMember(HubSetup setup, MemberContext member, CoordinatorView coordination, ChildRuntime hosting,
-            ChildAccess calling, PeriodicWork work, SourceRefreshes refreshes, Erasures erasures, AddressWatch address,
+    WorkerMember(HubSetup setup, MemberContext member, CoordinatorView coordination, ChildRuntime childRuntime,
+            ChildAccess childAccess, PeriodicWork work, SourceRefreshes refreshes, Erasures erasures, AddressWatch address,
             Consumer<String> lost) {
         this.setup = setup;
         this.member = member;
         this.coordination = coordination;
-        this.hosting = hosting;
-        this.departure = new Departure(setup, member, hosting.drain(), this::keepCordon);
+        this.childRuntime = childRuntime;
+        this.departure = new Departure(setup, member, childRuntime.drain(), this::keepCordon);
         this.operatorCommands = new OperatorCommandRouter(setup.hubId(), member.id(), coordination::members,
                 member.gate(), setup.cluster(), this::operate, member.executor());
-        this.stalls = new StallReports(member.id(), coordination.coordinator(), hosting.threads(), setup.cluster());
+        this.stalls = new StallReports(member.id(), coordination.coordinator(), childRuntime.threads(), setup.cluster());
         this.callers = new CallerUpdates(member, setup.cluster(), setup.types(), setup.states().messages());
         this.work = work;
-        this.dispatcher = new ClusterEventDispatcher(coordination, this.operatorCommands, this.stalls, hosting, calling,
+        this.dispatcher = new ClusterEventDispatcher(coordination, this.operatorCommands, this.stalls, childRuntime, childAccess,
                 work.states(), refreshes, this.callers, erasures, address, lost);
     }
 
@@ -108,7 +108,7 @@ final class WorkerMember implements Participation {
     }
 
     private void startLoop() {
-        EffectExecutor executor = new EffectExecutor(this.setup, this.member, this.hosting, this.departure::drained);
+        EffectExecutor executor = new EffectExecutor(this.setup, this.member, this.childRuntime, this.departure::drained);
         this.coordination.loop().start((effects) -> {
             updateQuorumGuard();
             executor.executeAll(effects);
@@ -199,11 +199,11 @@ final class WorkerMember implements Participation {
 
         this.coordination.loop().stop();
         if (!this.coordination.hasEnded()) {
-            this.hosting.drain().sayGoodbye(this.coordination.members());
+            this.childRuntime.drain().sayGoodbye(this.coordination.members());
         }
         this.setup.cluster().close();
-        this.hosting.stop();
-        if (this.hosting.threads().alive().isEmpty()) {
+        this.childRuntime.stop();
+        if (this.childRuntime.threads().alive().isEmpty()) {
             this.departure.releaseVote(coordinator());
         }
     }

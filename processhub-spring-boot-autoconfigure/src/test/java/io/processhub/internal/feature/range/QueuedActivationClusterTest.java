@@ -62,7 +62,7 @@ class QueuedActivationClusterTest {
     private static void deleteAheadOf(HubCommand command, String id, TestMember member) {
         Object run = ReflectionTestUtils.invokeMethod(member.bean(LocalHub.class), "run");
         HubCalls calls = ReflectionTestUtils.invokeMethod(run, "calls");
-        IncomingCalls.Mailboxes mailboxes = (IncomingCalls.Mailboxes) ReflectionTestUtils.getField(run, "hosting");
+        IncomingCalls.Mailboxes mailboxes = (IncomingCalls.Mailboxes) ReflectionTestUtils.getField(run, "childRuntime");
         CompletableFuture<Boolean> queued = new CompletableFuture<>();
         Notes.constructors.put(key(id).value(), queued::join);
         CompletableFuture<?> both = CompletableFuture.allOf(member.hub().deleteEntity(Notes.SubscriberApi.class, id),
