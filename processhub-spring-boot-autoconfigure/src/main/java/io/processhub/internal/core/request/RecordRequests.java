@@ -89,7 +89,20 @@ public abstract class RecordRequests<C extends RecordRequests.Change> {
 
     }
 
-    private record Pending<C>(List<C> all, Map<ChildKey, C> open, List<ChildError> errors) {
+    /** A request whose changes have not all ended. */
+    private static final class Pending<C> {
+
+        private final List<C> all;
+
+        private final Map<ChildKey, C> open = new TreeMap<>();
+
+        private final List<ChildError> errors;
+
+        Pending(List<C> all, List<ChildError> errors) {
+            this.all = all;
+            this.errors = new ArrayList<>(errors);
+        }
+
     }
 
     /** Return the command for a change, or {@code null} after ending the change. */
@@ -115,16 +128,16 @@ public abstract class RecordRequests<C extends RecordRequests.Change> {
     }
 
     final void begin(long request, List<C> all, List<ChildError> errors, Duration timeout) {
-        Pending<C> begun = new Pending<>(all, new TreeMap<>(), new ArrayList<>(errors));
+        Pending<C> begun = new Pending<>(all, errors);
         this.pending.put(request, begun);
         for (C change : all) {
             ChildError error = rejection(change.key);
             change.failed = error != null;
             if (error != null) {
-                begun.errors().add(error);
+                begun.errors.add(error);
                 continue;
             }
-            begun.open().put(change.key, change);
+            begun.open.put(change.key, change);
             this.changes.computeIfAbsent(change.key, (_) -> new ArrayList<>(1)).add(change);
             this.member.work().soon(change.key);
         }
@@ -230,7 +243,7 @@ public abstract class RecordRequests<C extends RecordRequests.Change> {
 
     private void expire(long request) {
         Pending<C> late = this.pending.get(request);
-        for (C change : (late != null) ? List.copyOf(late.open().values()) : List.<C>of()) {
+        for (C change : (late != null) ? List.copyOf(late.open.values()) : List.<C>of()) {
             List<MemberId> awaited = (change.writtenAt != null) ? awaited(change) : List.of();
             end(change, new ChildError.TimedOut(change.key,
                     awaited.isEmpty() ? MAP : String.join(", ", awaited.stream().map(MemberId::value).toList())));
@@ -244,22 +257,22 @@ public abstract class RecordRequests<C extends RecordRequests.Change> {
             return open.isEmpty() ? null : open;
         });
         Pending<C> request = Objects.requireNonNull(this.pending.get(change.request));
-        request.open().remove(change.key);
+        request.open.remove(change.key);
         change.failed = error != null;
         if (error != null) {
-            request.errors().add(error);
+            request.errors.add(error);
         }
         completeIfDone(change.request, request);
     }
 
     private boolean completeIfDone(long number, Pending<C> request) {
-        if (request.open().isEmpty()) {
+        if (request.open.isEmpty()) {
             this.pending.remove(number);
             this.member.outbox()
-                .add(completion(number, request.all().stream().filter((change) -> !change.failed).toList(),
-                        request.errors()));
+                .add(completion(number, request.all.stream().filter((change) -> !change.failed).toList(),
+                        request.errors));
         }
-        return request.open().isEmpty();
+        return request.open.isEmpty();
     }
 
     static List<MemberId> holders(@Nullable ChildRecord row) {

@@ -151,7 +151,7 @@ final class BeanLifecycle {
             action.close();
         }
         catch (Exception | Error ex) {
-            if (this.child.isFirstFailure("failed in " + step + " while they were ending", ex)) {
+            if (this.child.exitReasons().isFirstFailure("failed in " + step + " while they were ending", ex)) {
                 log.warn("Child {} failed in {} while it was ending.", this.child.key(), step, ex);
             }
         }

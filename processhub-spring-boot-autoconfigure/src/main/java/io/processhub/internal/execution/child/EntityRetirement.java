@@ -117,7 +117,7 @@ final class EntityRetirement {
      * restarted, because its next call or its alarm activates it again.
      */
     ExitReason activationFailed(Throwable ex) {
-        if (this.child.isFirstFailure("could not be activated", ex)) {
+        if (this.child.exitReasons().isFirstFailure("could not be activated", ex)) {
             log.warn("Entity {} could not be activated; its waiting calls fail", this.child.key(), ex);
         }
         this.host.timers()

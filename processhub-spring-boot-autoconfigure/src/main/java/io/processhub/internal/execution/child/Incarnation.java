@@ -8,9 +8,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
+import org.jspecify.annotations.Nullable;
+
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.ChildStateException;
 import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.RoleAware;
@@ -29,14 +30,10 @@ import io.processhub.internal.execution.transaction.CurrentWork;
 import io.processhub.internal.execution.transaction.StateBinding;
 import io.processhub.internal.execution.type.ChildMethods;
 import io.processhub.internal.execution.type.ChildTypes;
-import io.processhub.internal.support.logging.EscapingLogger;
-import io.processhub.internal.support.logging.FailureText;
 import io.processhub.internal.support.logging.LogText;
 import io.processhub.internal.support.thread.Threads;
 import io.processhub.internal.support.time.Time;
 import io.processhub.restart.ExitReason;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * One execution of a child on this member, from the creation of its bean until the child
@@ -46,14 +43,11 @@ import org.slf4j.Logger;
  * This class starts and stops the child, and reports its start and end to the
  * coordinator. Its parts do the rest: {@link MainThread} runs the bean,
  * {@link MailboxAdapter} owns the mailbox and the callbacks, {@link HeartbeatWatch}
- * detects missing heartbeats, {@link MigrationPause} handles a move, and
- * {@link EntityRetirement} handles a deletion or a failed activation.
+ * detects missing heartbeats, {@link ExitReasons} classifies failures,
+ * {@link MigrationPause} handles a move, and {@link EntityRetirement} handles a deletion
+ * or a failed activation.
  */
 public final class Incarnation implements TimedChild {
-
-    private static final Logger log = EscapingLogger.of(Incarnation.class);
-
-    private static final String SILENT = "it has sent no heartbeat within its timeout (@HubProcess heartbeatTimeout)";
 
     /**
      * The original start request. Its epoch and incarnation number identify this object
@@ -96,8 +90,7 @@ public final class Incarnation implements TimedChild {
 
     private final @Nullable HeartbeatWatch heartbeats;
 
-    /** Why the child has to end, if it has missed a heartbeat or a callback. */
-    private volatile ExitReason.@Nullable Failed failure;
+    private final ExitReasons exitReasons = new ExitReasons(this);
 
     /** Created on first use, so that it costs a running child no memory. */
     private volatile @Nullable EntityRetirement retirement;
@@ -257,24 +250,17 @@ public final class Incarnation implements TimedChild {
 
     /** Let the child fail because it has sent no heartbeat in time. */
     public void timeOut() {
-        this.failure = new ExitReason.Failed(SILENT);
-        String stack = stack();
-        if (this.host.monitor().failures().isFirst(key(), type(), "sent no heartbeat in time", stack, SILENT)) {
-            log.warn("Child {} is interrupted and counts as failed: {}\n" + stack, key(), SILENT);
-        }
+        this.exitReasons.recordSilence();
         restart();
     }
 
     /** Return whether the child has failed outside its main thread. */
     public boolean hasFailed() {
-        return this.failure != null;
+        return this.exitReasons.hasFailed();
     }
 
-    /** Record a failure outside the main thread, unless the child is ending anyway. */
-    void recordFailure(Throwable cause) {
-        if (!hasFailed() && !this.executionState.hasToEnd() && !this.host.member().shutdownFlag().isShuttingDown()) {
-            this.failure = failed(cause);
-        }
+    ExitReasons exitReasons() {
+        return this.exitReasons;
     }
 
     /** Activate the bean if it is initialized and has the active role. */
@@ -326,7 +312,7 @@ public final class Incarnation implements TimedChild {
                 // Report the child as failed. The operating system may be unable to
                 // create another thread.
                 mailbox().close();
-                ended(exitReason(ex));
+                ended(this.exitReasons.after(ex));
             }
         }
     }
@@ -524,47 +510,6 @@ public final class Incarnation implements TimedChild {
         else {
             this.roles = RoleNotifier.NONE;
         }
-    }
-
-    /**
-     * Determine why the child ends, and log a failure.
-     * @param thrown the exception on its main thread, if any
-     */
-    ExitReason exitReason(@Nullable Throwable thrown) {
-        if (this.failure != null) {
-            return this.failure;
-        }
-        if (this.executionState.hasToEnd()) {
-            return new ExitReason.Stopped();
-        }
-        if (thrown != null && this.host.member().shutdownFlag().isShuttingDown()) {
-            log.debug("Child {} threw an exception during shutdown; it will restart on another member.", key(), thrown);
-            return new ExitReason.Stopped();
-        }
-        if (thrown != null && idleTimeout() != null) {
-            return retirement().activationFailed(thrown);
-        }
-        return (thrown != null) ? failed(thrown) : new ExitReason.Completed();
-    }
-
-    boolean isFirstFailure(String event, Throwable failure) {
-        return this.host.monitor().failures().isFirst(key(), type(), event, failure);
-    }
-
-    private ExitReason.Failed failed(Throwable ex) {
-        String text = FailureText.withRoot(ex);
-        try {
-            if (isFirstFailure("failed", ex)) {
-                log.warn("Child {} failed.", key(), ex);
-            }
-        }
-        catch (RuntimeException | Error unprintable) {
-            log.warn("Child {} failed: {}", key(), text);
-        }
-        return new ExitReason.Failed(text,
-                this.initialized == null && FailureText.causes(ex)
-                    .anyMatch((cause) -> cause instanceof ChildTypes.InvalidArgsException
-                            || cause instanceof ChildStateException));
     }
 
 }

@@ -121,7 +121,7 @@ final class MailboxAdapter implements MailboxOwner {
             this.mailbox.close();
             return;
         }
-        this.child.recordFailure(cause);
+        this.child.exitReasons().recordFailure(cause);
         this.mailbox.close();
         restart();
     }

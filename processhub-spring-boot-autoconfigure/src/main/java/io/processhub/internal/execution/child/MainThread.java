@@ -84,7 +84,7 @@ final class MainThread implements Runnable {
             reason = instance.hasRun() ? invokeRun(instance) : serve(instance);
         }
         catch (Throwable ex) {
-            reason = this.child.exitReason(ex);
+            reason = this.child.exitReasons().after(ex);
         }
         finally {
             if (reason != null) {
@@ -153,7 +153,7 @@ final class MainThread implements Runnable {
     private @Nullable ExitReason returned(ChildTypes.Instance instance, @Nullable Throwable thrown) throws Exception {
         long deadline = Time.after(execution().timeLeft(this.child.context().spec().shutdown()));
         execution().returned();
-        ExitReason reason = this.child.exitReason(thrown);
+        ExitReason reason = this.child.exitReasons().after(thrown);
         Callbacks connected = this.child.calls().callbacks();
         boolean notified = false;
         if (connected != null) {
@@ -162,7 +162,7 @@ final class MainThread implements Runnable {
             Throwable loss = connected.loss();
             // A child has not done its work if an event that it has accepted is missing.
             if (loss != null && reason instanceof ExitReason.Completed && instance.hasRun()) {
-                reason = this.child.exitReason(loss);
+                reason = this.child.exitReasons().after(loss);
             }
         }
         endRun(reason);

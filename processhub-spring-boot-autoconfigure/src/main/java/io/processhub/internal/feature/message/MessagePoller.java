@@ -16,6 +16,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.springframework.util.function.SingletonSupplier;
+
 import io.processhub.ChildKey;
 import io.processhub.internal.core.key.EntityKeys;
 import io.processhub.internal.core.protocol.LimitMessage;
@@ -31,10 +35,6 @@ import io.processhub.internal.storage.store.TransactionalStore;
 import io.processhub.internal.support.logging.EscapingLogger;
 import io.processhub.internal.support.size.Size;
 import io.processhub.internal.support.time.Time;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Finds this member's receivers of delayed messages, of retries, and of messages whose
@@ -265,13 +265,13 @@ public final class MessagePoller implements DueWork.Source {
         MessagePauses pauses = this.inboxes.pauses();
         if (this.sweep.equals(Due.START)) {
             this.pausedSoFar = (pauses.known().isEmpty() || isFew(page)) ? null
-                    : new PausedBacklog(pauseRules(), new ArrayList<>());
+                    : new PausedBacklog(pauseRules(), List.of());
         }
         // A type that changes during the check must not be recorded as paused.
         Map<ChildKey, String> types = typesOfChildren(page.stream().map(Due::receiver).distinct());
         if (this.pausedSoFar != null && page.stream().map(this::flowOf).allMatch(pauses.check())) {
             long checksum = page.stream().mapToLong((one) -> one.readyAt() + one.sequence()).sum();
-            this.pausedSoFar.pages().add(new PausedBacklog.Page(this.sweep, page.size(), checksum, types));
+            this.pausedSoFar = this.pausedSoFar.with(new PausedBacklog.Page(this.sweep, page.size(), checksum, types));
             this.unchanged = (page.size() < PAGE.get()) ? this.pausedSoFar : null;
         }
         else {

@@ -2,6 +2,7 @@ package io.processhub.internal.feature.message;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.storage.store.MessageStore;
@@ -14,6 +15,10 @@ import io.processhub.internal.storage.store.MessageStore.Due;
  * @param rules what decides whether a message is paused
  */
 record PausedBacklog(Object rules, List<Page> pages) {
+
+    PausedBacklog with(Page next) {
+        return new PausedBacklog(this.rules, Stream.concat(this.pages.stream(), Stream.of(next)).toList());
+    }
 
     /**
      * One page of the sweep.

@@ -44,8 +44,8 @@ final class CallOnlyMember implements Participation, Cluster.Listener {
      * Create an instance.
      * @param lost called with the reason if the cluster is lost permanently
      */
-    CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, ChildRuntime childRuntime, ChildAccess childAccess,
-            Erasures erasures, Consumer<String> lost) {
+    CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, ChildRuntime childRuntime,
+            ChildAccess childAccess, Erasures erasures, Consumer<String> lost) {
         this.cluster = cluster;
         this.gate = gate;
         this.workers = workers;

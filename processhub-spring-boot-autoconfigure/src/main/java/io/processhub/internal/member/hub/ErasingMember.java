@@ -121,7 +121,8 @@ final class ErasingMember implements ErasureHost {
     @Override
     public List<ChildKey> listActive(String prefix) {
         EntityMessage.EntityFilter filter = new EntityMessage.EntityFilter("", prefix, "", Integer.MAX_VALUE);
-        List<ChildRecord> active = new ArrayList<>(this.run.childRuntime().entityRequests().directory().listAll(filter));
+        List<ChildRecord> active = new ArrayList<>(
+                this.run.childRuntime().entityRequests().directory().listAll(filter));
         this.run.childRuntime().registry().forEachRecord((row) -> {
             if (!row.isRemoved() && filter.matches(row.key())) {
                 active.add(row);

@@ -167,7 +167,8 @@ final class Erasures {
 
     private ErasureResponse hold(ErasureRequest request) {
         ErasureScope scope = new ErasureScope(request.selector());
-        List<UnfinishedWork> unfinished = new ArrayList<>(this.run.childRuntime().delivery().hold(request.erasure(), scope));
+        List<UnfinishedWork> unfinished = new ArrayList<>(
+                this.run.childRuntime().delivery().hold(request.erasure(), scope));
         this.entities.activating()
             .filter((key) -> scope.hasEntity(key.value()))
             .forEach((key) -> unfinished.add(new UnfinishedWork(key, "")));

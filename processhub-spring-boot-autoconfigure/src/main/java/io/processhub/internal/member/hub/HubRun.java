@@ -83,8 +83,8 @@ final class HubRun {
         this.onLost = onLost;
         this.address = new AddressWatch(setup, this.member, this::end);
         this.participation = (view instanceof CoordinatorView coordination)
-                ? new WorkerMember(setup, this.member, coordination, this.childRuntime, this.childAccess, this.work, refreshes,
-                        this.erasures, this.address, this::end)
+                ? new WorkerMember(setup, this.member, coordination, this.childRuntime, this.childAccess, this.work,
+                        refreshes, this.erasures, this.address, this::end)
                 : new CallOnlyMember(setup.cluster(), gate(), (WorkerView) view, this.childRuntime, this.childAccess,
                         this.erasures, this::end);
     }
@@ -174,7 +174,9 @@ final class HubRun {
         return this.participation;
     }
 
-    /** Return the part that coordinates children, which a member that only calls lacks. */
+    /**
+     * Return the part that coordinates children, which a member that only calls lacks.
+     */
     Optional<WorkerMember> workerMember() {
         return (this.participation instanceof WorkerMember workerMember) ? Optional.of(workerMember) : Optional.empty();
     }
@@ -213,7 +215,8 @@ final class HubRun {
         Optional<HubCoordinator> coordinator = workerMember().map(WorkerMember::coordinator);
         Map<String, Integer> stalled = new LinkedHashMap<>();
         coordinator.ifPresent((own) -> own.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count)));
-        return new Vitals(workerMember().map(WorkerMember::loopLag).orElse(Duration.ZERO), this.member.lease().remaining(),
+        return new Vitals(workerMember().map(WorkerMember::loopLag).orElse(Duration.ZERO),
+                this.member.lease().remaining(),
                 coordinator.map((own) -> own.registry().synchronizer().repairs()).orElse(0L),
                 coordinator.map(HubCoordinator::arbiterFailure).orElse(null), this.setup.isArbitrated(), stalled,
                 this.setup.states().store().durableWrites(), this.work.alarms(), this.work.backlog(),

@@ -123,8 +123,8 @@ final class PeriodicWork {
                 member.background(), setup.types(), setup.states());
         this.messages = childRuntime.delivery().createPoller(member.locator()::isResponsibleFor);
         this.progress = new WorkProgress(member, childRuntime.delivery().stalls(), this.host.timers(), this.entities);
-        this.states = new StateMaintenance(childRuntime.threads(), childRuntime.ranges(), childRuntime.checkpoints(), setup.types(),
-                setup.cluster()::isMerging,
+        this.states = new StateMaintenance(childRuntime.threads(), childRuntime.ranges(), childRuntime.checkpoints(),
+                setup.types(), setup.cluster()::isMerging,
                 new PassivatedEntityLoss(childRuntime.registry(), childRuntime.checkpoints(), setup.types()));
         this.undefinedTypes = new UndefinedTypes(setup.states().store(), setup.states().entities().clock(),
                 member.view().records(), () -> member.view().knowsAllNodes() ? member.view().members() : List.of(),

@@ -70,8 +70,8 @@ final class WorkerMember implements Participation {
      * @param lost called with the reason if the cluster is lost permanently
      */
     WorkerMember(HubSetup setup, MemberContext member, CoordinatorView coordination, ChildRuntime childRuntime,
-            ChildAccess childAccess, PeriodicWork work, SourceRefreshes refreshes, Erasures erasures, AddressWatch address,
-            Consumer<String> lost) {
+            ChildAccess childAccess, PeriodicWork work, SourceRefreshes refreshes, Erasures erasures,
+            AddressWatch address, Consumer<String> lost) {
         this.setup = setup;
         this.member = member;
         this.coordination = coordination;
@@ -79,11 +79,12 @@ final class WorkerMember implements Participation {
         this.departure = new Departure(setup, member, childRuntime.drain(), this::keepCordon);
         this.operatorCommands = new OperatorCommandRouter(setup.hubId(), member.id(), coordination::members,
                 member.gate(), setup.cluster(), this::operate, member.executor());
-        this.stalls = new StallReports(member.id(), coordination.coordinator(), childRuntime.threads(), setup.cluster());
+        this.stalls = new StallReports(member.id(), coordination.coordinator(), childRuntime.threads(),
+                setup.cluster());
         this.callers = new CallerUpdates(member, setup.cluster(), setup.types(), setup.states().messages());
         this.work = work;
-        this.dispatcher = new ClusterEventDispatcher(coordination, this.operatorCommands, this.stalls, childRuntime, childAccess,
-                work.states(), refreshes, this.callers, erasures, address, lost);
+        this.dispatcher = new ClusterEventDispatcher(coordination, this.operatorCommands, this.stalls, childRuntime,
+                childAccess, work.states(), refreshes, this.callers, erasures, address, lost);
     }
 
     @Override
@@ -108,7 +109,8 @@ final class WorkerMember implements Participation {
     }
 
     private void startLoop() {
-        EffectExecutor executor = new EffectExecutor(this.setup, this.member, this.childRuntime, this.departure::drained);
+        EffectExecutor executor = new EffectExecutor(this.setup, this.member, this.childRuntime,
+                this.departure::drained);
         this.coordination.loop().start((effects) -> {
             updateQuorumGuard();
             executor.executeAll(effects);

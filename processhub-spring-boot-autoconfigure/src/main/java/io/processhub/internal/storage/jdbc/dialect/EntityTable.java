@@ -15,11 +15,35 @@ import io.processhub.runtime.EntityStore.Entry;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of statements for a hub's entities that are the same in all databases. */
-public record EntityTable(String name, String hubId, RowAddresses addresses) {
+public final class EntityTable {
 
     public static final String COLUMNS = "hub_id, child_key, epoch, version, content, alarm_at";
 
     private static final String EXPECTED = "epoch = ? and version between ? and ?";
+
+    private final String name;
+
+    private final String hubId;
+
+    private final RowAddresses addresses;
+
+    public EntityTable(String name, String hubId, RowAddresses addresses) {
+        this.name = name;
+        this.hubId = hubId;
+        this.addresses = addresses;
+    }
+
+    public String name() {
+        return this.name;
+    }
+
+    public String hubId() {
+        return this.hubId;
+    }
+
+    public RowAddresses addresses() {
+        return this.addresses;
+    }
 
     private Sql where(ChildKey key) {
         return new Sql(" where hub_id = ? and child_key = ?", this.hubId, key.value());
