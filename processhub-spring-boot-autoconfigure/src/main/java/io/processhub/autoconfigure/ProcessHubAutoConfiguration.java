@@ -11,6 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 
 /**
@@ -28,8 +29,11 @@ import org.springframework.context.annotation.Import;
 @Import({ HubConfiguration.class, HubProblemDetailsAutoConfiguration.class })
 public final class ProcessHubAutoConfiguration {
 
+    // The bean remains if the application has a template of its own, because a subclass
+    // needs this one for its constructor.
     @Bean
-    @ConditionalOnMissingBean
+    @Fallback
+    @ConditionalOnMissingBean(name = "processHubTemplate")
     ProcessHubTemplate processHubTemplate(Hub hub) {
         return Templates.of(hub);
     }

@@ -12,12 +12,13 @@ import io.processhub.ChildSpec;
 import io.processhub.DistributionStrategy;
 import io.processhub.LoadSampling;
 import io.processhub.Member;
+import io.processhub.ProcessHubOperations;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.RestartPolicy;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.autoconfigure.SeveralHubsAutoConfiguration;
 import io.processhub.internal.Hub;
-import io.processhub.internal.Templates;
+import io.processhub.internal.member.hub.HubParts;
 import io.processhub.internal.core.migration.ColdSwap;
 import io.processhub.internal.core.settings.HubSettings;
 import io.processhub.internal.core.synchronization.PubSub;
@@ -205,8 +206,11 @@ class ProcessHubAutoConfigurationClusterTest {
 
     @Test
     void customTemplateReplacesDefault() {
-        this.runner.withUserConfiguration(OwnTemplate.class)
-            .run((context) -> assertThat(context.getBean(ProcessHubTemplate.class)).isInstanceOf(Logging.class));
+        this.runner.withUserConfiguration(OwnTemplate.class).run((context) -> {
+            assertThat(context.getBean(ProcessHubTemplate.class)).isInstanceOf(Logging.class);
+            assertThat(context.getBean(ProcessHubOperations.class)).isInstanceOf(Logging.class);
+            assertThat(context.getBean(HubParts.class).operations()).isInstanceOf(Logging.class);
+        });
     }
 
     @Test
@@ -325,8 +329,8 @@ class ProcessHubAutoConfigurationClusterTest {
 
     static final class Logging extends ProcessHubTemplate {
 
-        Logging(Hub hub) {
-            super(Templates.of(hub));
+        Logging(ProcessHubTemplate template) {
+            super(template);
         }
 
     }
@@ -335,8 +339,8 @@ class ProcessHubAutoConfigurationClusterTest {
     static class OwnTemplate {
 
         @Bean
-        ProcessHubTemplate template(Hub hub) {
-            return new Logging(hub);
+        ProcessHubTemplate template(ProcessHubTemplate standard) {
+            return new Logging(standard);
         }
 
     }
