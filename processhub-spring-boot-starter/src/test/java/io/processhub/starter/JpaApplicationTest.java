@@ -7,6 +7,7 @@ import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -23,6 +24,7 @@ import io.processhub.test.TestMember;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
 import jakarta.persistence.PostPersist;
@@ -42,6 +44,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -128,6 +131,30 @@ class JpaApplicationTest {
                 .executeWithoutResult((_) -> member.bean(EntityManager.class).persist(basket));
             await().until(() -> member.hub().entities(Visits.class, Long.class).find("1").orElse(0L) == 1);
             assertThat(log.getAll()).doesNotContain("Cannot commit");
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void onlyTheWritingTransactionsOfChildrenGetTheIdleLimit() {
+        try (TestDatabase database = TestDatabase.postgres();
+                ClusterTestKit cluster = TestApplications.kit(Shop.class, TimeoutReader.class)
+                    .properties("spring.datasource.url=" + database.url(), "spring.autoconfigure.exclude=",
+                            "spring.datasource.hikari.maximum-pool-size=1", "spring.jpa.hibernate.ddl-auto=create",
+                            "eureka.client.enabled=false", "processhub.durability.store=jdbc",
+                            "processhub.durability.initialize-schema=always")
+                    .start(1)) {
+            TestMember member = cluster.members().getFirst();
+            IdleTimeouts child = member.hub().entity(IdleTimeouts.class, "1");
+            List<Supplier<String>> others = List.of(child::ofCallback, child::ofLaterQueryInTheSameSession,
+                    () -> member.bean(TransactionTemplate.class)
+                        .execute((_) -> TimeoutReader.show(member.bean(EntityManager.class))));
+            for (Supplier<String> other : others) {
+                for (int i = 0; i < 10; i++) {
+                    assertThat(child.ofTransaction()).isEqualTo("30s");
+                }
+                assertThat(other.get()).as("borrower %d", others.indexOf(other)).isEqualTo("0");
+            }
         }
     }
 
@@ -300,6 +327,74 @@ class JpaApplicationTest {
         @GetMapping("/child-transaction/{id}")
         String childTransaction(@PathVariable("id") String id) {
             return String.valueOf(this.hub.entity(WalletApi.class, id).depositInTransaction());
+        }
+
+    }
+
+    public interface IdleTimeouts {
+
+        String ofTransaction();
+
+        String ofCallback();
+
+        String ofLaterQueryInTheSameSession();
+
+    }
+
+    @HubProcess(value = "timeouts", idleTimeout = "10m")
+    static class TimeoutReader implements IdleTimeouts {
+
+        private final EntityManagerFactory sessions;
+
+        private final EntityManager entities;
+
+        private final TransactionTemplate transactions;
+
+        TimeoutReader(State<Long> state, EntityManagerFactory sessions, EntityManager entities,
+                TransactionTemplate transactions) {
+            this.sessions = sessions;
+            this.entities = entities;
+            this.transactions = transactions;
+        }
+
+        static String show(EntityManager entities) {
+            return (String) entities.createNativeQuery("select current_setting('idle_in_transaction_session_timeout')")
+                .getSingleResult();
+        }
+
+        @Override
+        public String ofTransaction() {
+            return this.transactions.execute((_) -> show(this.entities));
+        }
+
+        @Override
+        public String ofCallback() {
+            CompletableFuture<String> shown = new CompletableFuture<>();
+            this.transactions.executeWithoutResult(
+                    (_) -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            shown.complete(show(TimeoutReader.this.entities));
+                        }
+                    }));
+            return shown.getNow("no callback");
+        }
+
+        /**
+         * The session keeps its connection between transactions, as with open-in-view.
+         */
+        @Override
+        public String ofLaterQueryInTheSameSession() {
+            TransactionTemplate queries = new TransactionTemplate(this.transactions.getTransactionManager());
+            queries.setReadOnly(true);
+            try (EntityManager session = this.sessions.createEntityManager()) {
+                TransactionSynchronizationManager.bindResource(this.sessions, new EntityManagerHolder(session));
+                assertThat(ofTransaction()).isEqualTo("30s");
+                return queries.execute((_) -> show(this.entities));
+            }
+            finally {
+                TransactionSynchronizationManager.unbindResource(this.sessions);
+            }
         }
 
     }

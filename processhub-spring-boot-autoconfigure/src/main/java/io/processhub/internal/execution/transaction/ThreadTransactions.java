@@ -221,8 +221,18 @@ public final class ThreadTransactions {
             return Collections.unmodifiableList(added);
         }
 
-        boolean isConnectingToWrite() {
-            return this.connecting && !this.transaction.isReadOnly();
+        /**
+         * Return whether this transaction may receive a connection that already has the
+         * idle limit. The hub limits no transaction without synchronization, and a JPA
+         * session that outlasts the transaction keeps its connection for other work.
+         */
+        boolean isConnectingWithIdleLimit() {
+            return this.connecting && !this.transaction.isReadOnly() && synchronizes()
+                    && (this.foreign.isEmpty() || JpaSession.among(this.foreign) == null);
+        }
+
+        private boolean synchronizes() {
+            return this.transaction instanceof DefaultTransactionStatus status && status.isNewSynchronization();
         }
 
         /**
@@ -230,10 +240,8 @@ public final class ThreadTransactions {
          * transaction's place.
          */
         boolean isCurrent() {
-            boolean synchronizes = this.transaction instanceof DefaultTransactionStatus status
-                    && status.isNewSynchronization();
             return !this.suspended && bound().containsAll(own())
-                    && (synchronizes || !TransactionParticipant.isTransactionActive());
+                    && (synchronizes() || !TransactionParticipant.isTransactionActive());
         }
 
         @Override

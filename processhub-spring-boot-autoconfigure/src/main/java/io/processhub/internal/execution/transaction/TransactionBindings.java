@@ -43,7 +43,7 @@ final class TransactionBindings implements ThreadContext.Transactions {
 
     @Override
     public boolean isConnectingWithIdleLimit() {
-        return this.frame != null && this.frame.isConnectingToWrite()
+        return this.frame != null && this.frame.isConnectingWithIdleLimit()
                 && ThreadContext.current().owner() instanceof TransactionOwner;
     }
 

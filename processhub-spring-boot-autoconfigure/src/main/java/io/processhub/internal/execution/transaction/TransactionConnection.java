@@ -324,6 +324,7 @@ final class TransactionConnection implements HubSynchronization {
                 }
                 return joined;
             }
+            this.database.removeIdleLimit(holder.getConnection());
         }
         return null;
     }

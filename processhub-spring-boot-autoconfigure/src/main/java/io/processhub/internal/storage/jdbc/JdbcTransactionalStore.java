@@ -443,6 +443,11 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         }
     }
 
+    @Override
+    public void removeIdleLimit(Connection connection) {
+        this.matcher.removeIdleLimit(connection);
+    }
+
     private static RuntimeException translate(SQLException failure) {
         String task = "Writing to the ProcessHub tables"
                 + (SqlFailure.TIMEOUT.matches(failure) ? " within processhub.durability.time-limit" : "");

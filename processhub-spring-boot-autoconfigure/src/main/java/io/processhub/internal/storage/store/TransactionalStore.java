@@ -88,6 +88,12 @@ public interface TransactionalStore {
     @Nullable SharedTransaction join(Connection connection);
 
     /**
+     * Remove the idle limit that another hub has left on the connection of a transaction
+     * that this hub has not joined. Never throws.
+     */
+    void removeIdleLimit(Connection connection);
+
+    /**
      * Delete some expired keys and compensated messages, and return whether more may
      * remain.
      */

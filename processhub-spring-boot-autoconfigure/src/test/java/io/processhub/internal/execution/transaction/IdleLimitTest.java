@@ -7,6 +7,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -17,12 +19,14 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.metrics.IMetricsTracker;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -30,6 +34,8 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -38,6 +44,7 @@ import io.processhub.internal.storage.jdbc.DurableTables;
 import io.processhub.internal.storage.jdbc.JdbcTransactionalStore;
 import io.processhub.internal.storage.jdbc.reserve.HikariReserves;
 import io.processhub.internal.support.context.ThreadContext;
+import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.PgBouncer;
 import io.processhub.support.PostgresServer;
 import io.processhub.support.Seeds;
@@ -174,6 +181,58 @@ class IdleLimitTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = { "0", "5s", "20min" })
+    void timeoutThatTheApplicationSetsForOneTransactionAffectsNoOther(String local) throws Exception {
+        try (Application application = new Application(Setup.DEFAULTS, server.url(), 1)) {
+            for (int plain : List.of(0, RUN)) {
+                for (int i = 0; i < plain; i++) {
+                    assertThat(application.use(Borrower.CHILD)).isEqualTo(LIMIT);
+                }
+                application.firstStatement = "set local " + SETTING + " = '" + local + "'";
+                for (int i = 0; i < RUN; i++) {
+                    assertThat(application.use(Borrower.CHILD)).isEqualTo(local.equals("5s") ? local : LIMIT);
+                }
+                application.firstStatement = null;
+                assertThat(application.use(Borrower.CHILD)).isEqualTo(LIMIT);
+                assertThat(application.use(Borrower.APPLICATION)).isEqualTo("0");
+            }
+        }
+    }
+
+    @Test
+    void childOfAHubOnAnotherDatabaseIsNotLimited() throws Exception {
+        server.jdbc().execute("create database second");
+        String url = server.url().replace("/postgres", "/second");
+        new DurableTables(DurableTables.PREFIX).create(new DriverManagerDataSource(url));
+        try (Application application = new Application(Setup.DEFAULTS, server.url(), 1)) {
+            assertThat(application.fewestRoundTrips()).isEqualTo(2);
+            application.joinHubOn(url);
+            assertThat(application.use(Borrower.CHILD)).isEqualTo("0");
+        }
+    }
+
+    /** The hub could not keep such a transaction alive. */
+    @Test
+    void transactionWithoutSynchronizationIsNotLimited() throws Exception {
+        try (Application application = new Application(Setup.DEFAULTS, server.url(), 1)) {
+            assertThat(application.fewestRoundTrips()).isEqualTo(2);
+            application.manager.setTransactionSynchronization(JdbcTransactionManager.SYNCHRONIZATION_NEVER);
+            assertThat(application.use(Borrower.CHILD)).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void slowResponseDoesNotCostABorrowerItsConnection() throws Exception {
+        try (DatabaseEndpoint endpoint = new DatabaseEndpoint(server.url());
+                Application application = new Application(Setup.DEFAULTS, endpoint.url(), 1)) {
+            assertThat(application.fewestRoundTrips()).isEqualTo(2);
+            application.pool.setConnectionTimeout(250);
+            endpoint.delayResponses(Duration.ofMillis(400));
+            assertThat(application.show()).isEqualTo("0");
+        }
+    }
+
     /** A pool and a transaction manager that the hub observes, with a child's thread. */
     private static final class Application implements AutoCloseable {
 
@@ -187,9 +246,14 @@ class IdleLimitTest {
 
         private final JdbcTemplate jdbc;
 
+        private final JdbcTransactionManager manager;
+
         private final TransactionTemplate transactions;
 
         private final TransactionTemplate queries;
+
+        /** What a listener executes at the beginning of each transaction, if anything. */
+        private volatile @Nullable String firstStatement;
 
         Application(Setup setup, String url, int connections) {
             String observed = url + CountingSockets.PARAMETERS;
@@ -210,14 +274,25 @@ class IdleLimitTest {
                 default -> this.pool;
             };
             this.jdbc = new JdbcTemplate(this.database);
-            JdbcTransactionManager manager = new JdbcTransactionManager(this.database);
+            this.manager = new JdbcTransactionManager(this.database);
+            this.manager.addListener(new TransactionExecutionListener() {
+                @Override
+                public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+                    Optional.ofNullable(Application.this.firstStatement).ifPresent(Application.this.jdbc::execute);
+                }
+            });
             new TransactionManagerObserver(() -> this.reserves, () -> TestApplications.LONG)
-                .postProcessAfterInitialization(manager, "manager");
-            this.transactions = new TransactionTemplate(manager);
-            this.queries = new TransactionTemplate(manager);
+                .postProcessAfterInitialization(this.manager, "manager");
+            this.transactions = new TransactionTemplate(this.manager);
+            this.queries = new TransactionTemplate(this.manager);
             this.queries.setReadOnly(true);
             this.reserves.enable(1);
             this.reserves.postProcessAfterInitialization(this.database, "database");
+            joinHubOn(url);
+        }
+
+        /** Make the child's thread belong to a hub that uses the given database. */
+        void joinHubOn(String url) {
             JdbcTransactionalStore store = new JdbcTransactionalStore(new DriverManagerDataSource(url),
                     new DurableTables(DurableTables.PREFIX), "hub",
                     new JdbcTransactionalStore.Settings(TestApplications.LONG, Duration.ofSeconds(30),

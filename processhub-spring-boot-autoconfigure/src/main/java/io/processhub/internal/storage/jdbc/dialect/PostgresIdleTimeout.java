@@ -108,8 +108,7 @@ final class PostgresIdleTimeout {
             }
         }
         catch (SQLException ex) {
-            log.debug("Failed to prepare the idle timeout of a pooled connection. Closing it.", ex);
-            JdbcUtils.closeConnection(pooled);
+            log.debug("Failed to prepare the idle timeout of a pooled connection, which has been closed.", ex);
         }
     }
 
@@ -134,25 +133,38 @@ final class PostgresIdleTimeout {
         }
     }
 
-    /** The driver changes both properties without a round trip. */
+    /**
+     * The driver changes both properties without a round trip. A failure closes the
+     * connection, because its settings are then unknown.
+     */
     private static void outsideTransaction(Connection physical, Duration timeout, Request request) throws SQLException {
         boolean autoCommit = physical.getAutoCommit();
         int networkTimeout = physical.getNetworkTimeout();
-        physical.setNetworkTimeout(Runnable::run, Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE));
-        physical.setAutoCommit(true);
-        request.send();
-        physical.setAutoCommit(autoCommit);
-        physical.setNetworkTimeout(Runnable::run, networkTimeout);
+        try {
+            physical.setNetworkTimeout(Runnable::run, Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE));
+            physical.setAutoCommit(true);
+            request.send();
+            physical.setAutoCommit(autoCommit);
+            physical.setNetworkTimeout(Runnable::run, networkTimeout);
+        }
+        catch (SQLException ex) {
+            JdbcUtils.closeConnection(physical);
+            throw ex;
+        }
     }
 
     /**
      * Limit the idle time of the transaction that has just begun.
      * @param maxOwn the connection's own timeout stays in force if it is at most this
      * long
+     * @param unused whether the transaction has executed no statement yet
      */
-    Applied apply(SqlSession session, Duration limit, Duration maxOwn) throws SQLException {
-        boolean leave = this.mayLeave;
+    Applied apply(SqlSession session, Duration limit, Duration maxOwn, boolean unused) throws SQLException {
+        boolean leave = this.mayLeave && unused;
         this.mayLeave = false;
+        if (this.left != null && !unused) {
+            return applyAfterStatements(session, limit, maxOwn, this.left);
+        }
         if (!Time.hasPassed(this.knownUntil)) {
             if (this.left == null && ownIsAtMost(maxOwn)) {
                 return new Applied(this.own, false);
@@ -161,8 +173,7 @@ final class PostgresIdleTimeout {
                 return new Applied(null, false);
             }
         }
-        // A select would take the transaction's snapshot too early.
-        List<String> shown = show(session, "show " + SETTING + "; show transaction_read_only; " + setLocal(limit));
+        List<String> shown = showAndLimit(session, limit);
         Duration current = parse(shown.getFirst());
         boolean readOnly = shown.getLast().equals("on");
         boolean lasting;
@@ -186,8 +197,34 @@ final class PostgresIdleTimeout {
         return new Applied(ownIsAtMost(maxOwn) ? this.own : null, readOnly);
     }
 
+    /**
+     * The application may have set a timeout for this transaction only. That replaces the
+     * limit that was left, and says nothing about the session.
+     */
+    private Applied applyAfterStatements(SqlSession session, Duration limit, Duration maxOwn, LeftLimit onSession)
+            throws SQLException {
+        List<String> shown = showAndLimit(session, limit);
+        Duration current = parse(shown.getFirst());
+        Duration withoutHub = onSession.limit().equals(current) ? this.own : current;
+        boolean keepsOwn = isAtMost(withoutHub, maxOwn);
+        if (keepsOwn) {
+            show(session, setLocal(withoutHub));
+        }
+        return new Applied(keepsOwn ? withoutHub : null, shown.getLast().equals("on"));
+    }
+
+    /** Return the previous timeout, and whether the transaction is read-only. */
+    private static List<String> showAndLimit(SqlSession session, Duration limit) throws SQLException {
+        // A select would take the transaction's snapshot too early.
+        return show(session, "show " + SETTING + "; show transaction_read_only; " + setLocal(limit));
+    }
+
     private boolean ownIsAtMost(Duration limit) {
-        return !this.own.isZero() && this.own.compareTo(limit) <= 0;
+        return isAtMost(this.own, limit);
+    }
+
+    private static boolean isAtMost(Duration timeout, Duration limit) {
+        return !timeout.isZero() && timeout.compareTo(limit) <= 0;
     }
 
     /**

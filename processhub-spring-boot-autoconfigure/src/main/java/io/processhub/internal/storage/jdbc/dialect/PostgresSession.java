@@ -187,8 +187,9 @@ final class PostgresSession extends SqlSession {
 
     @Override
     public boolean limitIdleTime(Duration limit, Duration maxOwn) throws SQLException {
-        PostgresIdleTimeout.Applied applied = PostgresIdleTimeout.of(Dialects.physical(connection()))
-            .apply(this, limit, maxOwn);
+        Connection physical = Dialects.physical(connection());
+        PostgresIdleTimeout.Applied applied = PostgresIdleTimeout.of(physical)
+            .apply(this, limit, maxOwn, dialect().queryBeginsTransaction(physical));
         this.readOnly = applied.readOnly();
         if (applied.own() != null) {
             recordOwnIdleLimit(applied.own(), "PostgreSQL's " + PostgresIdleTimeout.SETTING);

@@ -85,8 +85,10 @@ final class HikariBorrowers {
     private void report(@Nullable Object entry) {
         if (ReflectionUtils.getField(this.connection, entry) instanceof Connection pooled) {
             ThreadContext.Transactions transactions = ThreadContext.current().transactions();
+            // A slow connection gets at least the time that the pool's validation allows.
+            long timeout = Math.max(this.pool.getConnectionTimeout(), this.pool.getValidationTimeout());
             Dialects.borrowed(pooled, transactions != null && transactions.isConnectingWithIdleLimit(),
-                    Duration.ofMillis(this.pool.getConnectionTimeout()));
+                    Duration.ofMillis(timeout));
         }
     }
 

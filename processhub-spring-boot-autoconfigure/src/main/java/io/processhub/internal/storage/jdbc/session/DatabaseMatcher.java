@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
 import io.processhub.internal.storage.connection.ConnectionWatch;
+import io.processhub.internal.storage.jdbc.dialect.Dialect;
 import io.processhub.internal.storage.jdbc.dialect.Dialects;
 import io.processhub.internal.storage.jdbc.dialect.SqlSession;
 import io.processhub.internal.support.logging.EscapingLogger;
@@ -137,6 +138,19 @@ public final class DatabaseMatcher {
         SqlSession session = Dialects.of(connection).open(connection, this.timeout, SqlSession.Commit::send);
         session.join(qualifier);
         return new JoinedSession(this.executor, session, match == Match.SAME);
+    }
+
+    /** Remove an idle limit that was left on a connection to any database. */
+    public void removeIdleLimit(Connection connection) {
+        try {
+            Dialect dialect = Dialects.find(connection.getMetaData().getDatabaseProductName()).orElse(null);
+            if (dialect != null) {
+                dialect.open(connection, this.timeout, SqlSession.Commit::send).passToApplication();
+            }
+        }
+        catch (SQLException ex) {
+            log.debug("Failed to restore the idle timeout of a broken connection.", ex);
+        }
     }
 
     private Match match(Connection connection) throws SQLException {
