@@ -86,8 +86,10 @@ public final class DatabaseArbitration {
                 new DatabaseSchema(database, tables).prepare(properties);
                 SchemaCheck.reportCollation(database, tables.arbiterTable());
                 if (DurableTables.isEmbedded(database)) {
-                    log.warn("The arbiter database for {} is embedded, so other members cannot reach it. Run a single"
-                            + " member or configure a shared database.", STRATEGY);
+                    log.warn(
+                            "The arbiter database for {} is embedded, so members in other JVMs cannot reach it. Run a single"
+                                    + " instance or configure a shared database.",
+                            STRATEGY);
                 }
                 return true;
             }

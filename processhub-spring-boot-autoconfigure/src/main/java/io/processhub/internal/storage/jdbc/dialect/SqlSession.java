@@ -362,7 +362,7 @@ public class SqlSession {
         }
         return "A child's transaction lost its connection. Unless the database failed, it ended the transaction for being idle for "
                 + limit.duration().toMillis() + " ms (" + limit.property()
-                + "). In that case, wait for other systems outside the transaction, or raise that setting.";
+                + "). Either this member was paused, or the transaction waited for another system. Wait for other systems outside the transaction, or raise that setting.";
     }
 
     private boolean isConnected() {
