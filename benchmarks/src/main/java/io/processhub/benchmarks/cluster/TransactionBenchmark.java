@@ -117,7 +117,7 @@ public final class TransactionBenchmark {
         report.write();
     }
 
-    /** Start the children that receive callbacks, and warm up with the first size. */
+    /** Create the children and the accounts, and warm up with the first size. */
     private void prepare() throws Exception {
         List<ChildSpec> feeds = this.options.numbers("bytes")
             .stream()
@@ -125,6 +125,13 @@ public final class TransactionBenchmark {
             .map((id) -> ChildSpec.of(id, "feed", null))
             .toList();
         this.hub.startAll(feeds).join().orThrow();
+        for (int bytes : this.options.numbers("bytes")) {
+            for (String id : ids(bytes)) {
+                deposit(new Work("call", bytes, 0), id);
+                deposit(new Work("callback", bytes, 0), id);
+                depositInSql(new Work("call", bytes, 0), id);
+            }
+        }
         long end = System.nanoTime() + Duration.ofMillis(this.options.number("warm-up-millis")).toNanos();
         do {
             for (String operation : this.options.list("only")) {
@@ -138,11 +145,6 @@ public final class TransactionBenchmark {
 
     private void compare(String subject, Report report) throws Exception {
         for (int bytes : this.options.numbers("bytes")) {
-            for (String id : ids(bytes)) {
-                deposit(new Work("call", bytes, 0), id);
-                deposit(new Work("callback", bytes, 0), id);
-                depositInSql(new Work("call", bytes, 0), id);
-            }
             for (int statements : this.options.numbers("statements")) {
                 for (String operation : this.options.list("only")) {
                     compare(new Work(operation, bytes, statements), subject, report);
