@@ -73,6 +73,11 @@ public final class DatabaseArbitration {
             HubDataSources.runInitializers(beans);
             DurableTables tables = PropertyValidation.under(DurableDatabase.PREFIX, properties::toTables);
             boolean answers = prepare(properties, tables, database);
+            // The members of a test share their JVM.
+            if (answers && !TestRows.isIsolated(beans) && DurableTables.isEmbedded(database)) {
+                log.warn("The arbiter database for {} is embedded, so other members cannot reach it. Run a single"
+                        + " member or configure a shared database.", STRATEGY);
+            }
             DataSource connections = HubDataSources.forArbiter(database, tables, answers);
             return new JdbcArbiter(connections, PrimaryServer.of(database), tables,
                     TestRows.idForArbiter(settings.hubId(), database, tables, beans),
@@ -85,12 +90,6 @@ public final class DatabaseArbitration {
             try (StartupWait _ = StartupWait.begin("for the database of " + STRATEGY)) {
                 new DatabaseSchema(database, tables).prepare(properties);
                 SchemaCheck.reportCollation(database, tables.arbiterTable());
-                if (DurableTables.isEmbedded(database)) {
-                    log.warn(
-                            "The arbiter database for {} is embedded, so members in other JVMs cannot reach it. Run a single"
-                                    + " instance or configure a shared database.",
-                            STRATEGY);
-                }
                 return true;
             }
             catch (UnsupportedDatabaseException ex) {
