@@ -1,12 +1,12 @@
 package io.processhub.sample.api;
 
-import io.processhub.RedundancyStrategy;
-import io.processhub.Role;
-import io.processhub.internal.core.settings.HubSettings;
-import io.processhub.sample.input.InvalidInputException;
 import org.jspecify.annotations.Nullable;
-
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
+
+import io.processhub.redundancy.Replication.Model;
+import io.processhub.sample.input.InvalidInputException;
 
 /**
  * Validates the {@code mode} request parameter. Whether monitors have standby replicas is
@@ -18,10 +18,15 @@ final class MonitorMode {
 
     private static final String ACTIVE_PASSIVE = "active-passive";
 
-    private final RedundancyStrategy redundancy;
+    private final boolean hasStandbys;
 
-    MonitorMode(HubSettings settings) {
-        this.redundancy = settings.redundancy();
+    MonitorMode(Environment environment) {
+        Binder properties = Binder.get(environment);
+        String strategy = properties.bind("processhub.redundancy.strategy", String.class).orElse("");
+        String factor = properties.bind("processhub.redundancy.replication.factor", String.class).orElse("");
+        Model model = properties.bind("processhub.redundancy.replication.model", Model.class)
+            .orElse(Model.ACTIVE_ACTIVE);
+        this.hasStandbys = "replication".equals(strategy) && !"1".equals(factor) && model == Model.ACTIVE_PASSIVE;
     }
 
     /**
@@ -36,7 +41,7 @@ final class MonitorMode {
         if (!mode.equals(ACTIVE_PASSIVE)) {
             throw new InvalidInputException("mode: " + mode + " (expected: " + ACTIVE_PASSIVE + ")");
         }
-        if (this.redundancy.copies(2) < 2 || this.redundancy.role(1) != Role.PASSIVE) {
+        if (!this.hasStandbys) {
             throw new InvalidInputException("mode: " + mode + " is not enabled. Omit the mode, or start all members"
                     + " with --spring.profiles.active=active-passive.");
         }
