@@ -6,10 +6,18 @@ import { address, card, childLink, empty, memberLabel, memberName, number, table
 
 const selectedMember = ({ members }, params) => members.findLast((member) => address(member.id) === params.member);
 
+const isUnreachable = (member) => member.status === "UNREACHABLE";
+
 /** A member that has left is no longer selected, so the list then covers the hub. */
 export async function loadBusiest(hub, params, summary) {
   const member = params.member && selectedMember(await summary, params);
-  return read(hub, "busiest", { member: member?.id });
+  if (!member) {
+    const [found, { members }] = await Promise.all([read(hub, "busiest"), summary]);
+    return { ...found, unresponsive: [...new Set([...found.unresponsive ?? [], ...members.filter(isUnreachable).map(({ id }) => id)])] };
+  }
+  const unknown = { unresponsive: [member.id] };
+  return isUnreachable(member) ? unknown
+    : read(hub, "busiest", { member: member.id }).catch((error) => (error.memberLeft ? unknown : Promise.reject(error)));
 }
 
 const rate = (value) => (value > 0 && value < 0.1 ? "< 0.1" : value.toLocaleString("en", { maximumFractionDigits: value < 10 ? 1 : 0 }));
@@ -24,19 +32,25 @@ function memberSelect({ summary, params, setParams }) {
   [...options].map(([value, text]) => h("option", { key: value, value }, text)));
 }
 
+const rankingSelect = ({ params, setParams }) => h("select", { id: "busiest-ranking", "aria-label": "Ranking of the busiest children",
+  model: params.by === "calls" ? "calls" : "", onchange: (event) => setParams({ ...params, by: event.target.value }, 0) },
+h("option", { value: "" }, "By time busy"), h("option", { value: "calls" }, "By calls"));
+
 export function busiestCard(context, data) {
-  const { summary } = context;
-  const { busiest = [], unresponsive = [] } = data ?? {};
+  const { summary, params } = context;
+  const { busiest = [], mostCalled = [], unresponsive = [] } = data ?? {};
+  const ranked = params.by === "calls" ? mostCalled : busiest;
+  const silent = unresponsive.map((id) => memberName(summary, id)).join(", ");
   const rows = () => table([
     ["Child", (row) => childLink(row.id), "lead"],
     ["Member", (row) => memberLabel(summary, row.member)],
     ["Time busy", (row) => percent(row.timeShare)],
     ["Calls/s", (row) => rate(row.callsPerSecond)],
     ["Queue", (row) => number(row.queued)],
-  ], busiest, (row) => `${row.member} ${row.id}`);
-  return card("busiest", "Busiest children", memberSelect(context),
-    data && (busiest.length > 0 ? rows() : unresponsive.length === 0 && empty("No child has handled a call in the last minute.")),
+  ], ranked, (row) => row.id);
+  return card("busiest", "Busiest children", h("div", { class: "choices" }, rankingSelect(context), memberSelect(context)),
+    data && (ranked.length > 0 ? rows() : unresponsive.length === 0 && empty("No child has handled a call in the last minute.")),
     unresponsive.length > 0 && h("p", { key: "missing", class: "note" },
-      `The list lacks the children of ${unresponsive.map((id) => memberName(summary, id)).join(", ")}, which did not respond.`),
+      ranked.length > 0 ? `The list lacks the children of ${silent}, which did not respond.` : `The busiest children are unknown, because ${silent} did not respond.`),
     h("p", { key: "scope", class: "note" }, "Covers the calls, messages and callbacks of about the last minute. The work of ", h("code", {}, "run"), " is not counted."));
 }

@@ -51,8 +51,9 @@ export function patch(parent, ...children) {
     if (node !== next) {
       update(node, next);
     }
-    if (node === cursor) {
-      cursor = cursor.nextSibling;
+    // Moving an element would take its focus, so the nodes before it are moved behind it instead.
+    if (node === cursor || node.contains(document.activeElement)) {
+      cursor = node.nextSibling;
     } else {
       parent.insertBefore(node, cursor);
     }

@@ -130,12 +130,17 @@ class DashboardMembersTest {
         assertThat(this.page.text("#moves")).contains("Member lost");
         DashboardRepairTest.inspect(this.page, "lost-member");
 
-        String filter = "children?search=none&member=" + hub(1).localMember().id().address();
-        open(filter);
+        String member = "member=" + hub(1).localMember().id().address();
+        String name = name(1);
+        open("children?search=none&" + member);
         this.page.awaitText("#children", "No children match");
         kill(1);
         this.page.awaitText("#children", "This member is not in the hub");
         this.page.awaitText("#banner", "This member has no quorum");
+
+        open("overview?" + member);
+        this.page.awaitText("#busiest", "The busiest children are unknown, because " + name + " did not respond");
+        assertThat(this.page.text("#banner")).doesNotContain("rejected");
 
         open("schedules");
         this.page.awaitText("#schedules", "This member has no quorum");

@@ -223,6 +223,12 @@ class DashboardRepairTest {
         page.screenshots(name);
         page.resize(400, 700);
         assertThat(page.fitsItsWidth()).as("%s fits into 400 px", name).isTrue();
+        assertThat(page.evaluate("""
+                [...document.querySelectorAll('td:not(:first-child, .actions)')]
+                    .filter((cell) => !getComputedStyle(cell, '::before').content.includes(cell.dataset.label))
+                    .map((cell) => cell.dataset.label).join()""").asString())
+            .as("the cells of %s without a label", name)
+            .isEmpty();
         page.screenshots(name + "-400");
         page.resize(1320, 700);
     }

@@ -6,7 +6,8 @@ import io.processhub.ChildKey;
 import io.processhub.MemberId;
 
 /**
- * How much work a child has done on one member in about the last minute.
+ * How much work a child has done on one member in about the last minute, or since it
+ * began to work there.
  *
  * @param callsPerSecond how many calls, messages, callbacks and tasks have begun
  * @param timeShare the part of the time in which at least one of them was running
@@ -19,6 +20,10 @@ public record BusyChild(ChildKey key, MemberId member, double callsPerSecond, do
 
     public static final Comparator<BusyChild> BUSIEST_FIRST = Comparator.comparingDouble(BusyChild::timeShare)
         .thenComparingDouble(BusyChild::callsPerSecond)
+        .reversed();
+
+    public static final Comparator<BusyChild> MOST_CALLED_FIRST = Comparator.comparingDouble(BusyChild::callsPerSecond)
+        .thenComparingDouble(BusyChild::timeShare)
         .reversed();
 
 }

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
 public final class BusyChildren {
 
     private static final long PERIOD = Duration.ofSeconds(30).toNanos();
+
+    /**
+     * The shortest time over which work is averaged. Without it, a child's first call
+     * would put it at the top of both rankings.
+     */
+    private static final long MIN_SPAN = Duration.ofSeconds(5).toNanos();
 
     private final Map<Mailbox, Usage> usages = new ConcurrentHashMap<>();
 
@@ -39,7 +45,8 @@ public final class BusyChildren {
 
     /** Execute a piece of a child's work, and count it. */
     public void measure(Mailbox mailbox, Runnable work) {
-        this.usages.compute(mailbox, (_, usage) -> Objects.requireNonNullElse(usage, Usage.NONE).begin(Time.nanos()));
+        this.usages.compute(mailbox,
+                (_, usage) -> (usage != null) ? usage.begin(Time.nanos()) : Usage.first(Time.nanos()));
         try {
             work.run();
         }
@@ -64,46 +71,82 @@ public final class BusyChildren {
         }
     }
 
-    /** Return the children that have spent the most time on their work. */
+    /** Return the children that lead either ranking: by time or by calls. */
     public List<BusyChild> busiest(MemberId self) {
         long now = Time.nanos();
-        double span = Math.max(1, now - this.earlierPeriodStart);
+        long window = now - this.earlierPeriodStart;
         // Sorting all entries would take seconds for a million entities.
-        PriorityQueue<Map.Entry<Mailbox, Usage>> top = new PriorityQueue<>(
-                Comparator.comparingLong((entry) -> entry.getValue().totalNanos(now)));
-        for (Map.Entry<Mailbox, Usage> entry : this.usages.entrySet()) {
-            top.add(entry);
-            if (top.size() > BusyChild.MAX_LISTED) {
-                top.remove();
+        Leaders byTime = new Leaders(BusyChild.BUSIEST_FIRST);
+        Leaders byCalls = new Leaders(BusyChild.MOST_CALLED_FIRST);
+        this.usages.forEach((mailbox, usage) -> {
+            double span = Math.max(MIN_SPAN, Math.min(window, now - usage.since()));
+            Candidate candidate = new Candidate(mailbox, new BusyChild(mailbox.key(), self,
+                    usage.totalCalls() * 1e9 / span, Math.min(1, usage.totalNanos(now) / span), 0));
+            byTime.add(candidate);
+            byCalls.add(candidate);
+        });
+        return Stream.concat(byTime.stream(), byCalls.stream()).distinct().map(Candidate::withQueue).toList();
+    }
+
+    /** Reading the length of a queue takes a lock, so only the leaders get theirs. */
+    private record Candidate(Mailbox mailbox, BusyChild figures) {
+
+        BusyChild withQueue() {
+            return new BusyChild(this.figures.key(), this.figures.member(), this.figures.callsPerSecond(),
+                    this.figures.timeShare(), this.mailbox.queued());
+        }
+
+    }
+
+    /** Retains the first candidates of one ranking. */
+    private static final class Leaders {
+
+        private final PriorityQueue<Candidate> lastFirst;
+
+        Leaders(Comparator<BusyChild> ranking) {
+            this.lastFirst = new PriorityQueue<>(Comparator.comparing(Candidate::figures, ranking.reversed()));
+        }
+
+        void add(Candidate candidate) {
+            this.lastFirst.add(candidate);
+            if (this.lastFirst.size() > BusyChild.MAX_LISTED) {
+                this.lastFirst.remove();
             }
         }
-        return top.stream()
-            .map((entry) -> new BusyChild(entry.getKey().key(), self, entry.getValue().totalCalls() * 1e9 / span,
-                    Math.min(1, entry.getValue().totalNanos(now) / span), entry.getKey().queued()))
-            .toList();
+
+        Stream<Candidate> stream() {
+            return this.lastFirst.stream();
+        }
+
     }
 
     /**
+     * @param since when the first work of this entry began
      * @param running how many pieces of work are running
      * @param countedUntil when {@code nanos} was last updated
      * @param nanos how long any work has run in the current period
      */
-    private record Usage(int running, long countedUntil, long calls, long nanos, long earlierCalls, long earlierNanos) {
+    private record Usage(long since, int running, long countedUntil, long calls, long nanos, long earlierCalls,
+            long earlierNanos) {
 
-        static final Usage NONE = new Usage(0, 0, 0, 0, 0, 0);
+        static Usage first(long now) {
+            return new Usage(now, 1, now, 1, 0, 0, 0);
+        }
 
         Usage begin(long now) {
-            return new Usage(this.running + 1, now, this.calls + 1, nanosAt(now), this.earlierCalls, this.earlierNanos);
+            return new Usage(this.since, this.running + 1, now, this.calls + 1, nanosAt(now), this.earlierCalls,
+                    this.earlierNanos);
         }
 
         Usage end(long now) {
-            return new Usage(this.running - 1, now, this.calls, nanosAt(now), this.earlierCalls, this.earlierNanos);
+            return new Usage(this.since, this.running - 1, now, this.calls, nanosAt(now), this.earlierCalls,
+                    this.earlierNanos);
         }
 
         /** Return the usage for the next period, unless the child has been idle. */
         @Nullable Usage next(long now) {
-            return (this.calls > 0 || nanosAt(now) > 0) ? new Usage(this.running, now, 0, 0, this.calls, nanosAt(now))
-                    : null;
+            return (this.calls > 0 || nanosAt(now) > 0)
+                    ? new Usage(this.since, this.running, now, 0, 0, this.calls, nanosAt(now)) : null;
         }
 
         long totalCalls() {

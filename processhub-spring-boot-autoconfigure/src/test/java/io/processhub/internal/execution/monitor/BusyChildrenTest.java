@@ -65,12 +65,40 @@ class BusyChildrenTest {
     }
 
     @Test
-    void onlyTheTenBusiestAreListed() {
-        IntStream.rangeClosed(1, 50)
-            .forEach((i) -> this.busy.measure(new Mailbox(ChildKey.of("c" + i), i),
-                    () -> Time.advance(Duration.ofMillis(i))));
+    void childThatHasJustArrivedShowsItsSteadyRate() {
+        pass(55);
+        for (int second = 1; second <= 100; second++) {
+            call(this.child, 44);
+            this.busy.measure(this.child, () -> pass(1));
+            if (second >= 5) {
+                assertThat(listed()).as("after %d s", second)
+                    .containsExactly(new BusyChild(this.child.key(), SELF, 45, 1, 7));
+            }
+        }
+    }
+
+    @Test
+    void firstCallIsNotExtrapolated() {
+        pass(55);
+        this.busy.measure(this.child, () -> Time.advance(Duration.ofMillis(10)));
+        assertThat(listed()).containsExactly(new BusyChild(this.child.key(), SELF, 0.2, 0.002, 7));
+    }
+
+    @Test
+    void theFirstTenOfEachRankingAreListedOnce() {
+        for (int i = 1; i <= 50; i++) {
+            Mailbox mailbox = new Mailbox(ChildKey.of("c" + i), i);
+            Duration work = Duration.ofMillis(i);
+            call(mailbox, (i == 50) ? 100 : 50 - i);
+            this.busy.measure(mailbox, () -> Time.advance(work));
+        }
         assertThat(listed()).extracting(BusyChild::queued)
-            .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(41, 50).boxed().toList());
+            .containsExactlyInAnyOrder(1, 2, 3, 4, 5, 6, 7, 8, 9, 41, 42, 43, 44, 45, 46, 47, 48, 49, 50);
+    }
+
+    private void call(Mailbox mailbox, int times) {
+        IntStream.range(0, times).forEach((_) -> this.busy.measure(mailbox, () -> {
+        }));
     }
 
     private record Mailbox(ChildKey key, int queued) implements BusyChildren.Mailbox {

@@ -76,6 +76,14 @@ class BusiestChildrenClusterTest {
         }
         calls.forEach(CompletableFuture::join);
 
+        IntStream.range(0, 200).forEach((_) -> hub.entity(Api.class, "quick").touch().join());
+        for (WebMember member : members) {
+            assertThat(member.get(BUSIEST).list("mostCalled")).hasSize(10)
+                .first()
+                .extracting((row) -> row.path("id").asString())
+                .isEqualTo("@entity/tenant/quick");
+        }
+
         for (WebMember member : members) {
             assertThat(members.getFirst().get(BUSIEST + "?member=" + member.encodedId()).list("busiest")).hasSize(10)
                 .allMatch((row) -> row.path("member").asString().equals(member.id()));
