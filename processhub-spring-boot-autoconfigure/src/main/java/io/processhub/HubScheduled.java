@@ -33,8 +33,8 @@ import java.lang.annotation.Target;
 public @interface HubScheduled {
 
     /**
-     * The name of the schedule, unique within the application. Its last and next run are
-     * stored under this name, so keep it when you rename the method.
+     * The name of the schedule, unique within the application. Its recent runs and its
+     * next run are stored under this name, so keep it when you rename the method.
      * @return up to 200 letters, digits, dots, underscores and hyphens
      */
     String name();

@@ -285,6 +285,8 @@ class DashboardJvmTest {
         confirm();
         this.page.awaitText("#schedules", "Succeeded");
         screenshots("schedules");
+        this.page.activate("Recent runs of yearly-report");
+        this.page.awaitText("#runs tbody", "Succeeded");
         hub().pause("@schedule/yearly-report").join().orThrow();
         this.page.awaitText("#schedules", "Paused");
         assertThat(this.page.text("#schedules [aria-disabled]")).isEqualTo("Trigger");

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -214,7 +215,7 @@ class DashboardStoredDataTest {
 
     @Test
     void pausedScheduleKeepsItsRunsAndAnnouncesAMissedOne() throws Exception {
-        open("schedules");
+        open("schedules?name=sweep");
         this.page.awaitText("#schedules", "Succeeded");
         String timetable = this.page.text("#schedules [data-label=Name] small");
         this.page.activate("Pause @schedule/sweep");
@@ -226,6 +227,27 @@ class DashboardStoredDataTest {
         this.page.awaitText("dialog[open]", "was missed during the pause. It starts now");
         this.page.activate("confirm");
         this.page.awaitText("#toast", "Resumed");
+    }
+
+    @Test
+    void scheduleShowsItsLastTwentyRunsEvenWhilePaused() throws Exception {
+        open("schedules");
+        this.page.activate("Recent runs of upload");
+        this.page.awaitText("h1", "upload");
+        this.page.awaitCount("#runs tbody tr", 20);
+        this.page.activate("Pause @schedule/upload");
+        this.page.awaitText("#schedules", "Paused");
+        assertThat(this.page.count("#runs tbody tr")).isEqualTo(20);
+        assertThat(this.page.text("#runs tbody")).contains("Succeeded", "Failed", "IllegalStateException: ******")
+            .doesNotContain("s3cret");
+        assertThat(this.page.text("#runs [data-label=\"Scheduled for\"]")).matches(".*\\d\\d:\\d\\d:\\d\\d");
+        assertThat(this.page.text("#runs [data-label=Started]")).matches(".*\\d\\d:\\d\\d:\\d\\d.*(ago|now)");
+        assertThat(this.page.text("#runs [data-label=Duration]")).matches("\\d+ m?s");
+        assertThat(this.page.text("#runs [data-label=Member]")).contains(this.shop.hub().localMember().name());
+        DashboardRepairTest.inspect(this.page, "schedule-runs");
+
+        open("schedules?name=typo");
+        this.page.awaitText("#schedules", "no schedule with this name");
     }
 
     private Wallet wallet(String id) {
@@ -264,8 +286,17 @@ class DashboardStoredDataTest {
 
     static class Sweeps {
 
+        private final AtomicInteger uploads = new AtomicInteger();
+
         @HubScheduled(name = "sweep", cron = "*/3 * * * * *")
         void sweep() {
+        }
+
+        @HubScheduled(name = "upload", fixedDelay = "200ms")
+        void upload() {
+            if (this.uploads.incrementAndGet() % 3 == 0) {
+                throw new IllegalStateException("The partner rejected the token s3cret");
+            }
         }
 
     }

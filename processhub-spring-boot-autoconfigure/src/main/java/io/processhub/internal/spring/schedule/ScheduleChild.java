@@ -44,8 +44,6 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
     /** The longest sleep, so that the child notices a trigger or a step of the clock. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    private static final int MAX_ERROR_LENGTH = 500;
-
     /** How long a confirmed write counts as evidence that the store accepts writes. */
     private static final Duration RECENT_WRITE = Duration.ofSeconds(5);
 
@@ -56,6 +54,14 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
     private final InstantSource clock;
 
     private final BeanFactory beans;
+
+    private final int maxStateSize;
+
+    /**
+     * When a schedule without a stored state begins. It is read before the child is
+     * reported as running, so that a test may advance its clock from then on.
+     */
+    private final Instant createdAt;
 
     private final AtomicReference<@Nullable Instant> triggeredAt = new AtomicReference<>();
 
@@ -74,7 +80,9 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         this.stats = entry.stats();
         this.unconfirmed = entry.unconfirmed();
         this.clock = schedules.clock();
+        this.createdAt = this.clock.instant();
         this.beans = beans;
+        this.maxStateSize = entry.hub().hub().states().maxStateSize();
     }
 
     @Override
@@ -95,7 +103,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         Instant now = this.clock.instant();
         Instant noticed = now;
         String member = child.member().value();
-        ScheduleState current = ScheduleState.of(this.state, timetable, now);
+        ScheduleState current = ScheduleState.of(exportState(), timetable, now);
         this.stats.update(current);
         ScheduleState before = current;
         Run unfinished = current.running();
@@ -113,7 +121,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
                     unfinished.scheduledTime(), unfinished.member(),
                     repeat ? "Repeating it." : "It is not repeated, because repeatInterrupted is not set.");
             this.stats.record(Outcome.INTERRUPTED, 0);
-            current = current.end(unfinished, Outcome.INTERRUPTED, null, timetable, now);
+            current = current.end(unfinished, Outcome.INTERRUPTED, null, timetable, now).fitInto(this.maxStateSize);
             current = repeat ? current.start(unfinished.scheduledTime(), now, member) : current;
         }
         else if (!current.nextRun().isAfter(now)) {
@@ -201,7 +209,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
                         run.scheduledTime(), ex);
             }
             String text = FailureText.withRoot(ex);
-            error = text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH));
+            error = text.substring(0, Math.min(text.length(), ScheduleState.MAX_ERROR_LENGTH));
         }
         finally {
             // A stop is also visible through isActive(), and must not fail the next
@@ -211,7 +219,8 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         }
         Outcome outcome = (error == null) ? Outcome.SUCCEEDED : Outcome.FAILED;
         this.stats.record(outcome, Time.nanos() - begin);
-        ScheduleState ended = started.end(run, outcome, error, this.schedule.timetable(), this.clock.instant());
+        ScheduleState ended = started.end(run, outcome, error, this.schedule.timetable(), this.clock.instant())
+            .fitInto(this.maxStateSize);
         this.unconfirmed.set(new UnconfirmedRun(run, ended, null));
         save(child, ended);
         return true;
@@ -256,7 +265,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
     @Override
     public ScheduleState exportState() {
         return Objects.requireNonNullElseGet(this.state,
-                () -> ScheduleState.of(null, this.schedule.timetable(), this.clock.instant()));
+                () -> ScheduleState.of(null, this.schedule.timetable(), this.createdAt));
     }
 
     @Override

@@ -22,20 +22,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param member the member that runs it
  * @param schedule its timetable on that member
+ * @param runs its latest runs that have ended, newest first, or null if they are unknown.
+ * They come from the stored state if its child did not respond.
  * @param unavailable why its child did not respond. The times are then unknown, except
  * for the stored ones of a paused schedule.
  */
 public record ScheduleStatus(String name, @Nullable String member, @Nullable String schedule, @Nullable Instant nextRun,
-        @Nullable Run running, @Nullable Run lastRun, @Nullable String unavailable, boolean paused) {
+        @Nullable Run running, @Nullable Run lastRun, @Nullable List<EndedRun> runs, @Nullable String unavailable,
+        boolean paused) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /**
+     * For the stored state, once the child has not responded. The dashboard waits 5 s for
+     * both.
+     */
+    private static final Duration FALLBACK_TIMEOUT = Duration.ofSeconds(1);
 
     /** Ask all schedules of a hub, including those that only other members declare. */
     public static List<ScheduleStatus> of(ProcessHubOperations hub) {
         return of(hub, (_) -> CompletableFuture.<@Nullable ScheduleState>completedFuture(null));
     }
 
-    /** Ask all schedules, and read the stored states of the paused ones. */
+    /** Ask all schedules, and read the stored states of those that do not respond. */
     public static List<ScheduleStatus> of(ProcessHubOperations hub,
             Function<ChildRecord, CompletableFuture<@Nullable ScheduleState>> stored) {
         return records(hub).map((record) -> ask(hub, record, stored))
@@ -49,8 +58,11 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
     public ScheduleStatus withErrors(UnaryOperator<@Nullable String> shown) {
         Run last = this.lastRun;
         return new ScheduleStatus(this.name, this.member, this.schedule, this.nextRun, this.running,
-                (last == null) ? null : new Run(last.scheduledTime(), last.startedAt(), last.member(), last.endedAt(),
-                        last.outcome(), shown.apply(last.error())),
+                (last == null) ? null
+                        : new Run(last.scheduledTime(), last.startedAt(), last.member(), last.endedAt(), last.outcome(),
+                                shown.apply(last.error())),
+                (this.runs == null) ? null
+                        : this.runs.stream().map((run) -> run.withError(shown.apply(run.error()))).toList(),
                 this.unavailable, this.paused);
     }
 
@@ -74,8 +86,7 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
     private static CompletableFuture<ScheduleStatus> ask(ProcessHubOperations hub, ChildRecord record,
             Function<ChildRecord, CompletableFuture<@Nullable ScheduleState>> stored) {
         if (ScheduleKeys.isDormant(record.spec(), hub.members())) {
-            return CompletableFuture
-                .completedFuture(of(record, null, null, "No connected member declares the schedule"));
+            return unavailable(record, null, "No connected member declares the schedule", stored);
         }
         String member = record.active().map((claim) -> claim.member().value()).orElse(null);
         if (record.isPaused()) {
@@ -90,16 +101,29 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
         catch (ProcessHubException ex) {
             reply = CompletableFuture.failedFuture(ex);
         }
-        return reply.handle(
-                (state, failure) -> of(record, member, state, (state != null) ? null : describe(hub, member, failure)));
+        return reply
+            .handle((state, failure) -> (state != null)
+                    ? CompletableFuture.completedFuture(of(record, member, state, null))
+                    : unavailable(record, member, describe(hub, member, failure), stored))
+            .thenCompose(Function.identity());
+    }
+
+    /** Show only the stored runs, because the stored times may no longer be true. */
+    private static CompletableFuture<ScheduleStatus> unavailable(ChildRecord record, @Nullable String member,
+            String reason, Function<ChildRecord, CompletableFuture<@Nullable ScheduleState>> stored) {
+        return stored.apply(record)
+            .orTimeout(FALLBACK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .handle((state, _) -> new ScheduleStatus(nameOf(record), member, null, null, null, null,
+                    (state != null) ? EndedRun.listOf(state) : null, reason, record.isPaused()));
     }
 
     private static ScheduleStatus of(ChildRecord record, @Nullable String member, @Nullable ScheduleState state,
             @Nullable String unavailable) {
         return (state != null)
                 ? new ScheduleStatus(nameOf(record), member, state.schedule(), state.nextRun(), state.running(),
-                        state.lastRun(), unavailable, record.isPaused())
-                : new ScheduleStatus(nameOf(record), member, null, null, null, null, unavailable, record.isPaused());
+                        state.lastRun(), EndedRun.listOf(state), unavailable, record.isPaused())
+                : new ScheduleStatus(nameOf(record), member, null, null, null, null, null, unavailable,
+                        record.isPaused());
     }
 
     private static String describe(ProcessHubOperations hub, @Nullable String member, @Nullable Throwable failure) {

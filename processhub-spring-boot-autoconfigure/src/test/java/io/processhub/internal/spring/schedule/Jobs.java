@@ -63,6 +63,14 @@ final class Jobs {
         return Objects.requireNonNull(status(hub, name).lastRun());
     }
 
+    /** Return the scheduled time of day and the outcome of each run in the history. */
+    static List<String> history(ProcessHubOperations hub, String name) {
+        return Objects.requireNonNull(status(hub, name).runs())
+            .stream()
+            .map((run) -> LocalTime.ofInstant(run.scheduledTime(), ZoneOffset.UTC) + " " + run.outcome())
+            .toList();
+    }
+
     /** Wait until a schedule has stored the given next run and is not running. */
     static void awaitNext(ProcessHubOperations hub, String name, String time) {
         await().untilAsserted(() -> {

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
@@ -80,6 +81,8 @@ class ScheduleClusterTest {
         assertThat(jobs.times("skip")).containsExactly("12:04");
         assertThat(jobs.times("job")).containsExactly("12:03", "12:04");
         assertThat(jobs.times("all")).containsExactly("12:01", "12:02", "12:03", "12:04");
+        assertThat(Jobs.history(this.cluster.hub(), "skip")).containsExactly("12:04 SUCCEEDED");
+        assertThat(Jobs.history(this.cluster.hub(), "job")).containsExactly("12:04 SUCCEEDED", "12:03 SUCCEEDED");
     }
 
     @Tag("extended")
@@ -128,6 +131,16 @@ class ScheduleClusterTest {
         await().until(() -> member.runs(JOB));
     }
 
+    /** A test may advance its clock as soon as the schedule is reported as running. */
+    @Test
+    @Tag("variation")
+    void timeThatPassesWhileANewScheduleStartsIsNotLost() {
+        try (ClusterTestKit slow = TestApplications.kit(SlowStart.class).properties(EVERY_MINUTE).start(1)) {
+            Jobs.awaitNext(slow.hub(), "job", "12:02");
+            assertThat(jobs.times("job")).containsExactly("12:01");
+        }
+    }
+
     @Test
     @Tag("variation")
     void failedRunIsRecordedAndTheNextOneHappens() {
@@ -148,6 +161,20 @@ class ScheduleClusterTest {
         assertThat(jobs.times("job")).containsExactly("12:01", "12:02");
     }
 
+    @Test
+    @Tag("variation")
+    void historyOfLongErrorsDoesNotStopAScheduleWhoseStateMustBeSmall() {
+        jobs.body = (_) -> {
+            // The cut at 500 characters falls into a surrogate pair.
+            throw new IllegalStateException("🙂".repeat(5000));
+        };
+        this.cluster.properties("policies=0 * * * * *", "processhub.max-state-size=12KB").start(1);
+        awaitNext("all", "12:01");
+        advance(25 * 60);
+        awaitNext("all", "12:26");
+        assertThat(Jobs.history(this.cluster.hub(), "all")).containsExactly("12:25 FAILED", "12:24 FAILED");
+    }
+
     @ParameterizedTest
     @CsvSource({ "job, cron, 1, INTERRUPTED", "repeat, repeat, 2, SUCCEEDED" })
     @Tag("variation")
@@ -166,6 +193,9 @@ class ScheduleClusterTest {
         assertThat(jobs.times(name)).hasSize(runs).containsOnly("12:01");
         assertThat(jobs.executions.stream().map(Jobs.Execution::epoch)).isSorted().doesNotHaveDuplicates();
         assertThat(Jobs.lastRun(this.cluster.hub(), name).outcome()).isEqualTo(outcome);
+        assertThat(Jobs.history(this.cluster.hub(), name)).hasSize(runs)
+            .startsWith("12:01 " + outcome)
+            .endsWith("12:01 INTERRUPTED");
     }
 
     @Tag("extended")
@@ -191,6 +221,10 @@ class ScheduleClusterTest {
         awaitNext("job", "12:03");
         assertThat(jobs.times("job")).containsExactly("12:01", "12:02");
         assertThat(Jobs.lastRun(second.hub(), "job").outcome()).isEqualTo(Outcome.SUCCEEDED);
+        assertThat(Jobs.history(second.hub(), "job")).containsExactly("12:02 SUCCEEDED", "12:01 SUCCEEDED");
+        assertThat(Jobs.status(second.hub(), "job").runs()).last()
+            .returns(first.hub().localMember().id().value(), EndedRun::member)
+            .returns(60_000L, EndedRun::tookMillis);
     }
 
     @Test
@@ -312,6 +346,7 @@ class ScheduleClusterTest {
         this.cluster.start(1);
         awaitNext("job", "12:04");
         assertThat(jobs.times("job")).containsExactly("12:01", "12:03");
+        assertThat(Jobs.history(this.cluster.hub(), "job")).containsExactly("12:03 SUCCEEDED", "12:01 SUCCEEDED");
     }
 
     /** The database rejects every write, or only the one that records the start. */
@@ -346,6 +381,7 @@ class ScheduleClusterTest {
         awaitNext("job", "12:02");
         assertThat(jobs.times("job")).containsExactly("12:01");
         assertThat(Jobs.lastRun(this.cluster.hub(), "job").outcome()).isEqualTo(Outcome.SUCCEEDED);
+        assertThat(Jobs.history(this.cluster.hub(), "job")).containsExactly("12:01 SUCCEEDED");
     }
 
     @Tag("extended")
@@ -391,6 +427,20 @@ class ScheduleClusterTest {
         advance(60);
         awaitNext("job", "12:03");
         assertThat(jobs.times("job")).containsExactly("12:01", "12:02");
+    }
+
+    @PlainApplication
+    @Import(Application.class)
+    static class SlowStart implements BeanPostProcessor {
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            if (bean instanceof ScheduleChild) {
+                jobs.clock.advance(Duration.ofSeconds(31));
+            }
+            return bean;
+        }
+
     }
 
     @PlainApplication

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.annotation.Bean;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,6 +59,14 @@ class ScheduleEndpointClusterTest {
             assertThat(schedule.path("member").asString()).isEqualTo(owner.id());
             assertThat(schedule.path("nextRun").asString()).isEqualTo("2127-01-11T02:00:00Z");
             assertThat(schedule.at("/lastRun/outcome").asString()).isEqualTo("FAILED");
+            assertThat(schedule.path("runs")).singleElement().satisfies((run) -> {
+                assertThat(run.path("scheduledTime").asString()).isEqualTo("2127-01-10T12:00:30Z");
+                assertThat(run.path("startedAt").asString()).isEqualTo("2127-01-10T12:00:30Z");
+                assertThat(run.path("tookMillis").asLong(-1)).isZero();
+                assertThat(run.path("member").asString()).isEqualTo(owner.id());
+                assertThat(run.path("outcome").asString()).isEqualTo("FAILED");
+                assertThat(run.path("error").asString()).isEqualTo("java.lang.IllegalStateException: ******");
+            });
 
             JsonNode task = other.get("/scheduledtasks").body().at("/cron/0");
             assertThat(task.at("/runnable/target").asString()).contains("Reports.report", owner.id());
@@ -81,6 +90,34 @@ class ScheduleEndpointClusterTest {
             assertThat(overdue(other)).isZero();
             finish.countDown();
             await().until(() -> overdue(owner) == 0);
+
+            Jobs.awaitNext(other.hub(), "report", "01-13T02:00");
+            JsonNode runs = other.get(HUB + "/schedules").body().at("/schedules/0/runs");
+            assertThat(runs).hasSize(3);
+            other.hub().pause("@schedule/report").join().orThrow();
+            JsonNode paused = await().until(() -> other.get(HUB + "/schedules").body().at("/schedules/0"),
+                    (found) -> found.path("paused").asBoolean());
+            assertThat(paused.path("runs")).isEqualTo(runs);
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void scheduleThatDoesNotRespondShowsItsStoredRuns() {
+        try (WebMember member = WebMember.startWith(Restarts.class, new TestApplications())) {
+            await().until(() -> Jobs.status(member.hub(), "hourly").lastRun() != null);
+            Restarts restarts = member.context().getBean(Restarts.class);
+            restarts.hanging = true;
+            try {
+                member.hub().restart("@schedule/hourly");
+                JsonNode schedule = await().until(() -> member.get(HUB + "/schedules").body().at("/schedules/0"),
+                        (found) -> found.hasNonNull("unavailable") && found.hasNonNull("runs"));
+                assertThat(schedule.at("/runs/0/outcome").asString()).isEqualTo("SUCCEEDED");
+                assertThat(schedule.hasNonNull("nextRun")).isFalse();
+            }
+            finally {
+                restarts.hanging = false;
+            }
         }
     }
 
@@ -90,6 +127,25 @@ class ScheduleEndpointClusterTest {
 
     private static double overdue(WebMember member) {
         return meters(member).get("processhub.schedule.overdue").timeGauge().value(TimeUnit.SECONDS);
+    }
+
+    /** Can keep a new instance of the schedule's child from starting. */
+    static class Restarts implements BeanPostProcessor {
+
+        volatile boolean hanging;
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            if (bean instanceof ScheduleChild) {
+                await().until(() -> !this.hanging);
+            }
+            return bean;
+        }
+
+        @HubScheduled(name = "hourly", fixedRate = "1h")
+        void run() {
+        }
+
     }
 
     static class Reports {
