@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.util.UriUtils;
 
 /** Validates the URLs of monitors. */
-final class TargetUrl {
+public final class TargetUrl {
 
     /** URL scheme that refers to the HTTP server of the member that runs the monitor. */
     static final String SELF = "self";
@@ -28,7 +28,7 @@ final class TargetUrl {
      * Check that the URL can be monitored.
      * @throws IllegalArgumentException if the URL is invalid
      */
-    static void require(@Nullable String url) {
+    public static void require(@Nullable String url) {
         if (url != null && url.length() > MAX_LENGTH) {
             throw new IllegalArgumentException(
                     "url: " + url.length() + " characters (expected: at most " + MAX_LENGTH + ")");

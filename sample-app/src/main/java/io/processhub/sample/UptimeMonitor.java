@@ -282,6 +282,14 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
 
         public Args {
             TargetUrl.require(url);
+            requireInterval(interval);
+        }
+
+        /**
+         * Check that a monitor can have the interval.
+         * @throws IllegalArgumentException if it is missing or out of range
+         */
+        public static void requireInterval(@Nullable Duration interval) {
             if (interval == null || interval.compareTo(MIN_INTERVAL) < 0 || interval.compareTo(MAX_INTERVAL) > 0) {
                 throw new IllegalArgumentException("interval: "
                         + ((interval != null) ? DurationFormatterUtils.print(interval, Style.COMPOSITE) : null)
@@ -289,6 +297,11 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
             }
         }
 
+    }
+
+    /** Return whether the hub reserves an ID for an entity or a schedule. */
+    public static boolean isReserved(String id) {
+        return id.startsWith("@entity/") || id.startsWith("@schedule/");
     }
 
     /** Return whether a child is a monitor, as opposed to an incident or a schedule. */

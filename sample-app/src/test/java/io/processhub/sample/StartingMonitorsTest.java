@@ -77,14 +77,16 @@ class StartingMonitorsTest extends OneMemberTest {
     @Test
     void malformedLineOfCsvIsNamedAndNothingIsStarted() {
         String file = "id,url,interval\n" + lines(2, 16) + "m17;http://a.example;1s\n" + lines(18, 20);
-        problem(this.api.postCsv(file), 400, "line 17: the row that starts with 'm17;http://a.example;1s' has");
+        problem(this.api.postCsv(file), 400,
+                "1 of 19 monitors is invalid:\nline 17: the row that starts with 'm17;http://a.example;1s' has");
         assertThat(ids()).isEmpty();
     }
 
     @Test
     void wrongValueInCsvIsNamedWithItsLineAndNothingIsStarted() {
         String file = "id,url,interval\n" + lines(2, 16) + "m17,http://a.example,-1s\n" + lines(18, 20);
-        problem(this.api.postCsv(file), 400, "line 17: interval: -1s (expected: from 100ms to 1d)");
+        problem(this.api.postCsv(file), 400,
+                "1 of 19 monitors is invalid:\nline 17: interval: -1s (expected: from 100ms to 1d)");
         problem(this.api.postCsv("id,link,interval\n"), 400, "line 1: 'id,link,interval' (expected: a header");
         assertThat(ids()).isEmpty();
     }
@@ -92,7 +94,7 @@ class StartingMonitorsTest extends OneMemberTest {
     @Test
     void invalidJsonIsRejectedAndNothingIsStarted() {
         problem(this.api.postJson("[" + json("a", "1s") + "," + json("b", "-1s") + "]"), 400,
-                "monitor 2: interval: -1s (expected: from 100ms to 1d)");
+                "1 of 2 monitors is invalid:\nmonitor 2: interval: -1s (expected: from 100ms to 1d)");
         problem(this.api.postJson("[]"), 400, "the request contains no monitors (expected: an object");
         problem(this.api.postJson("[null]"), 400, "monitor 1: null");
         problem(this.api.postJson(json("x".repeat(10_000), "1s")), 400, "monitor 1: id: xxx");
@@ -129,10 +131,7 @@ class StartingMonitorsTest extends OneMemberTest {
     void csvIsAcceptedWithCommonContentTypes(String type) {
         String file = "id,url,interval\na," + this.target.url("/") + ",1h\n";
         Api.Response answer = this.api.post("/monitors/import", type,
-                type.startsWith("multipart")
-                        ? "--x\r\nContent-Disposition: form-data; name=\"file\"; filename=\"m.csv\"\r\n\r\n" + file
-                                + "\r\n--x--\r\n"
-                        : file);
+                type.startsWith("multipart") ? multipart(file) : file);
         assertThat(answer.status()).as(answer.text()).isEqualTo(201);
         assertThat(ids()).containsExactly("a");
     }
@@ -140,6 +139,20 @@ class StartingMonitorsTest extends OneMemberTest {
     @Test
     void oversizedBodyIsRejected() {
         problem(this.api.postCsv("x".repeat(16 * 1024 * 1024 + 1)), 413, "body: more than 16 MB");
+        problem(this.api.post("/monitors/import", "multipart/form-data;boundary=x",
+                multipart("x".repeat(16 * 1024 * 1024 + 1))), 413, "The file is larger than 16 MB");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+            "application/vnd.oasis.opendocument.spreadsheet" })
+    void workbookIsRejectedWithTheRemedy(String type) {
+        problem(this.api.post("/monitors/import", type, "PK\3\4"), 400, "The file is a workbook");
+    }
+
+    private static String multipart(String file) {
+        return "--x\r\nContent-Disposition: form-data; name=\"file\"; filename=\"m.csv\"\r\n\r\n" + file
+                + "\r\n--x--\r\n";
     }
 
     @Test

@@ -59,11 +59,15 @@ final class MonitorController {
 
     /**
      * Import a CSV request body. Browsers, spreadsheets and curl send CSV with any of
-     * these content types. The body must be the first argument: resolving a request
-     * parameter first would consume it as form data.
+     * these content types. Those of workbooks are accepted so that the error can name the
+     * remedy. The body must be the first argument: resolving a request parameter first
+     * would consume it as form data.
      */
-    @PostMapping(path = "/import", consumes = { "text/*", "application/csv", "application/vnd.ms-excel",
-            "application/octet-stream", "application/x-www-form-urlencoded" })
+    @PostMapping(path = "/import",
+            consumes = { "text/*", "application/csv", "application/vnd.ms-excel", "application/octet-stream",
+                    "application/x-www-form-urlencoded",
+                    "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+                    "application/vnd.oasis.opendocument.spreadsheet" })
     ResponseEntity<StartReport> importFile(InputStream body, @RequestParam @Nullable String mode,
             @RequestHeader("Content-Type") MediaType type) throws IOException {
         this.mode.require(mode);

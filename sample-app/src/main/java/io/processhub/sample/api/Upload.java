@@ -10,7 +10,9 @@ import java.io.InputStream;
 final class Upload {
 
     /** The maximum size of a request body, which is enough for about 200,000 monitors. */
-    static final int MAX_BYTES = 16 * 1024 * 1024;
+    static final int MAX_MEGABYTES = 16;
+
+    private static final int MAX_BYTES = MAX_MEGABYTES * 1024 * 1024;
 
     private Upload() {
     }
@@ -19,8 +21,7 @@ final class Upload {
     static byte[] read(InputStream body) throws IOException {
         byte[] read = body.readNBytes(MAX_BYTES + 1);
         if (read.length > MAX_BYTES) {
-            throw Problems
-                .tooLarge("body: more than " + MAX_BYTES / 1024 / 1024 + " MB. Split it into several requests.");
+            throw Problems.tooLarge("body: more than " + MAX_MEGABYTES + " MB. Split it into several requests.");
         }
         return read;
     }

@@ -6,9 +6,11 @@ import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Function;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
@@ -40,6 +42,13 @@ record Csv(List<String> columns, List<Row> rows) {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     /**
+     * How a ZIP archive such as an .xlsx or .ods file begins, and how an .xls file does.
+     */
+    private static final Set<String> WORKBOOK_SIGNATURES = Set.of("504b0304", "d0cf11e0");
+
+    private static final int SIGNATURE_BYTES = 4;
+
+    /**
      * One CSV record.
      *
      * @param line the line on which the record begins, starting at 1
@@ -59,10 +68,14 @@ record Csv(List<String> columns, List<Row> rows) {
     /**
      * Parse a table.
      * @param required the required columns
-     * @throws InvalidInputException if the file is not valid in its charset, no header
-     * has the required columns, or the text is not valid CSV
+     * @throws InvalidInputException if the file is not text in its charset, no header has
+     * the required columns, or the text is not valid CSV
      */
     static Csv read(byte[] file, Charset charset, List<String> required) {
+        if (WORKBOOK_SIGNATURES.contains(HexFormat.of().formatHex(file, 0, Math.min(file.length, SIGNATURE_BYTES)))) {
+            throw new InvalidInputException("The file is a workbook or an archive, not a CSV file."
+                    + " Save the sheet as \"CSV UTF-8\", and import that file.");
+        }
         String text = StringUtils.trimLeadingCharacter(decode(file, charset), BYTE_ORDER_MARK);
         for (char separator : SEPARATORS) {
             Csv table = read(text, separator, required);

@@ -30,6 +30,9 @@ public final class MonitorBatch {
 
     private final List<String> problems = new ArrayList<>();
 
+    /** The number of monitors that have problems. */
+    private int invalid;
+
     private MonitorBatch() {
     }
 
@@ -77,22 +80,29 @@ public final class MonitorBatch {
     /** Validate and add a monitor. Errors are collected and reported at the end. */
     void add(String place, Supplier<MonitorRequest> request) {
         try {
-            ChildSpec spec = request.get().toSpec();
-            String earlier = this.places.putIfAbsent(spec.key(), place);
-            if (earlier != null) {
-                throw new InvalidInputException(
-                        "id: " + spec.key() + " is already used by " + earlier + ". Choose a unique id.");
-            }
-            this.specs.add(spec);
+            this.specs.add(request.get().toSpec((key) -> reserve(key, place)));
         }
-        catch (IllegalArgumentException ex) {
-            this.problems.add(place + ": " + ex.getMessage());
+        catch (InvalidInputException ex) {
+            this.invalid++;
+            ex.faults().forEach((fault) -> this.problems.add(place + ": " + fault));
+        }
+    }
+
+    private void reserve(ChildKey key, String place) {
+        String earlier = this.places.putIfAbsent(key, place);
+        if (earlier != null) {
+            throw new InvalidInputException("id: " + key + " is already used by " + earlier + ". Choose a unique id.");
         }
     }
 
     private List<ChildSpec> specs(String expected) {
-        if (!this.problems.isEmpty()) {
-            throw new InvalidInputException(String.join("\n", this.problems));
+        if (this.invalid > 0) {
+            int total = this.invalid + this.specs.size();
+            if (total > 1) {
+                this.problems.addFirst(this.invalid + " of " + total + " monitors "
+                        + ((this.invalid == 1) ? "is" : "are") + " invalid:");
+            }
+            throw new InvalidInputException(this.problems);
         }
         if (this.specs.isEmpty()) {
             throw new InvalidInputException("the request contains no monitors (expected: " + expected + ")");

@@ -1,24 +1,26 @@
 package io.processhub.sample.input;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
+import io.processhub.sample.TargetUrl;
 import io.processhub.sample.UptimeMonitor;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
  * A monitor as specified in a request, before validation.
  *
  * @param id the monitor's ID
  * @param url the URL to monitor
- * @param interval a duration such as {@code 5s}, {@code 1m30s} or {@code PT5S}
+ * @param interval a duration in a form that {@link Intervals} accepts
  * @param tags the tags by which the monitor can be looked up
  */
 record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable String interval,
@@ -32,14 +34,39 @@ record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable Strin
     static final int MAX_TAG_LENGTH = 100;
 
     /**
-     * Validate this request and convert it to a child spec.
-     * @throws IllegalArgumentException if a value is missing or invalid
+     * Validate each value of this request, and convert it to a child spec.
+     * @param reserveId receives a valid ID, and throws if that is already used
+     * @throws InvalidInputException with a fault for each missing or invalid value
      */
-    ChildSpec toSpec() {
-        ChildKey key = new ChildKey(checkedId(this.id));
-        UptimeMonitor.Args args = new UptimeMonitor.Args(required("url", this.url), parseInterval(this.interval));
+    ChildSpec toSpec(Consumer<ChildKey> reserveId) {
+        List<String> faults = new ArrayList<>();
+        ChildKey key = collect(faults, () -> checkedKey(reserveId));
+        String url = collect(faults, this::checkedUrl);
+        Duration interval = collect(faults, this::checkedInterval);
+        Set<String> tags = collect(faults, this::checkedTags);
+        if (key == null || url == null || interval == null || tags == null) {
+            throw new InvalidInputException(faults);
+        }
+        UptimeMonitor.Args args = new UptimeMonitor.Args(url, interval);
         ChildSpec spec = ChildSpec.of(key.value(), UptimeMonitor.class, args);
-        return new ChildSpec(key, spec.type(), args, checkedTags(), Map.of(), null, spec.shutdown(), spec.placement());
+        return new ChildSpec(key, spec.type(), args, tags, Map.of(), null, spec.shutdown(), spec.placement());
+    }
+
+    /** Return a valid value, or record its fault and return {@code null}. */
+    private static <T> @Nullable T collect(List<String> faults, Supplier<T> check) {
+        try {
+            return check.get();
+        }
+        catch (IllegalArgumentException ex) {
+            faults.add(String.valueOf(ex.getMessage()));
+            return null;
+        }
+    }
+
+    private ChildKey checkedKey(Consumer<ChildKey> reserveId) {
+        ChildKey key = new ChildKey(checkedId(this.id));
+        reserveId.accept(key);
+        return key;
     }
 
     /** Validate an ID, which must be usable as a URL path segment and as a child ID. */
@@ -53,7 +80,7 @@ record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable Strin
             throw new InvalidInputException("id: " + shortened(given.replaceAll("\\p{Cntrl}", "?"))
                     + " (expected: a single line of text other than . or ..)");
         }
-        if (given.startsWith("@entity/") || given.startsWith("@schedule/")) {
+        if (UptimeMonitor.isReserved(given)) {
             throw new InvalidInputException("id: " + shortened(given) + " (the hub reserves @entity/ and @schedule/)");
         }
         return given;
@@ -75,26 +102,25 @@ record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable Strin
         return checked;
     }
 
-    private static Duration parseInterval(@Nullable String interval) {
-        String given = required("interval", interval);
-        try {
-            if (!Character.isDigit(given.charAt(given.length() - 1))) {
-                return DurationFormatterUtils.detectAndParse(given.replace(" ", ""));
-            }
-        }
-        catch (IllegalArgumentException | ArithmeticException ex) {
-            // Reported below.
-        }
-        throw new InvalidInputException("interval: " + shortened(given)
-                + " (expected: a number with a unit such as 500ms or 5s, or ISO such as PT5S)");
+    private String checkedUrl() {
+        String given = required("url", this.url);
+        TargetUrl.require(given);
+        return given;
+    }
+
+    private Duration checkedInterval() {
+        Duration given = Intervals.parse(required("interval", this.interval));
+        UptimeMonitor.Args.requireInterval(given);
+        return given;
     }
 
     private static String required(String name, @Nullable String value) {
-        if (value == null || value.isBlank()) {
+        String given = (value != null) ? value.replace(NO_BREAK, ' ').strip() : "";
+        if (given.isEmpty()) {
             throw new InvalidInputException(
                     name + ": " + ((value != null) ? "blank" : "missing") + " (expected: text that is not blank)");
         }
-        return value.replace(NO_BREAK, ' ').strip();
+        return given;
     }
 
     static String shortened(String value) {

@@ -2,6 +2,7 @@ package io.processhub.sample.input;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,9 +35,39 @@ class MonitorBatchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({ "5s,PT5S", "500ms,PT0.5S", "1m30s,PT1M30S", "PT5S,PT5S", "1d,P1D", "5 s,PT5S" })
+    @CsvSource({ "5s,PT5S", "500ms,PT0.5S", "1m30s,PT1M30S", "PT5S,PT5S", "1d,P1D", "5 s,PT5S", "5 min,PT5M",
+            "1 minute,PT1M", "10 seconds,PT10S", "30 Sec,PT30S", "2 hrs,PT2H", "1 Day,P1D", "250 milliseconds,PT0.25S",
+            "1 hour 30 mins,PT1H30M", "5\u00a0minutes,PT5M", "pt5m,PT5M" })
     void intervalsHaveUnits(String text, Duration interval) {
         assertThat(csv("a," + URL + "," + text)).extracting(ChildSpec::args).containsExactly(new Args(URL, interval));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = { "5", "1 5s", "1.5 hours", "1 month", "5 mi", "minute", "00:05:00", "1 min 30", "5 min 5 min" })
+    void intervalThatCouldBeMisreadIsRejectedWithTheAcceptedUnits(String text) {
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> csv("a," + URL + "," + text))
+            .withMessage("line 2: interval: " + text
+                    + " (expected: a whole number and one of the units ms, s, min, h or d, such as 30s or 5 minutes)");
+    }
+
+    @Test
+    void allFaultsOfALineAreListed() {
+        assertThatExceptionOfType(InvalidInputException.class)
+            .isThrownBy(() -> csv("..,a.example,soon\nb,http://a.example,1s\nc,a.example,2 days\nc,,1s\n"))
+            .satisfies((ex) -> assertThat(ex.getMessage().lines()).map((line) -> line.split(" \\(")[0])
+                .containsExactly("3 of 4 monitors are invalid:", "line 2: id: ..", "line 2: url: a.example",
+                        "line 2: interval: soon", "line 4: url: a.example", "line 4: interval: 2d",
+                        "line 5: id: c is already used by line 4. Choose a unique id.", "line 5: url: blank"));
+    }
+
+    /** The first bytes of an .xlsx or .ods file, and those of an .xls file. */
+    @ParameterizedTest
+    @ValueSource(strings = { "504b03041400060008000000210062ee9d68", "d0cf11e0a1b11ae100000000" })
+    void workbookIsNotACsvFile(String start) {
+        assertThatExceptionOfType(InvalidInputException.class)
+            .isThrownBy(() -> MonitorBatch.ofCsv(HexFormat.of().parseHex(start), null))
+            .withMessageContainingAll("workbook", "not a CSV file", "\"CSV UTF-8\"");
     }
 
     @ParameterizedTest
@@ -62,10 +93,10 @@ class MonitorBatchTest {
             textBlock = """
                     {'id':'a','interval':'1s'}                  | url: missing (expected: text that is not blank)
                     {'id':'a','url':'URL'}                      | interval: missing
-                    {'id':'a','url':'URL','interval':'5'}       | interval: 5 (expected: a number with a unit such as 500ms or 5s, or ISO such as PT5S)
-                    {'id':'a','url':'URL','interval':5}         | interval: 5 (expected: a number with a unit
-                    {'id':'a','url':'URL','interval':'soon'}    | interval: soon (expected: a number
-                    {'id':'a','url':'URL','interval':'99999999999999999999d'} | interval: 99999999999999999999d (expected: a number
+                    {'id':'a','url':'URL','interval':'5'}       | interval: 5 (expected: a whole number and one of the units
+                    {'id':'a','url':'URL','interval':5}         | interval: 5 (expected: a whole number and one of the units
+                    {'id':'a','url':'URL','interval':'soon'}    | interval: soon (expected: a whole number
+                    {'id':'a','url':'URL','interval':'99999999999999999999d'} | interval: 99999999999999999999d (expected: a whole number
                     {'id':'a','url':'URL','interval':'-1s'}     | interval: -1s (expected: from 100ms to 1d)
                     {'id':'a','url':'ftp:','interval':'1s'}     | url: Expected scheme-specific part (expected: http
                     {'url':'URL','interval':'1s'}               | id: missing (expected: text that is not blank)
@@ -81,7 +112,7 @@ class MonitorBatchTest {
     void invalidValuesAreRejectedWithPositionNameValueAndExpectation(String wrong, String message) {
         assertThatExceptionOfType(InvalidInputException.class)
             .isThrownBy(() -> json("[" + GOOD + "," + wrong.replace("URL", URL) + "]"))
-            .withMessageStartingWith("monitor 2: " + message);
+            .withMessageStartingWith("1 of 2 monitors is invalid:\nmonitor 2: " + message);
     }
 
     @ParameterizedTest
@@ -110,13 +141,14 @@ class MonitorBatchTest {
                 """))
             .withMessage(
                     """
+                            4 of 5 monitors are invalid:
                             line 3: url: a.example (expected: http://host/path, https://host/path or self:/path)
                             line 4: the row that starts with 'c' has only 2 of the 3 fields id,url,interval
                             line 5: the row that starts with 'd' has 4 fields instead of 3. Quote any field that contains a separator.
                             line 6: id: a is already used by line 2. Choose a unique id.""");
         String many = IntStream.range(0, 1000).mapToObj((i) -> "m" + i + ",x,1s\n").collect(Collectors.joining());
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> csv(many))
-            .satisfies((ex) -> assertThat(ex.getMessage()).hasLineCount(1000).contains("line 1001: url: x"));
+            .satisfies((ex) -> assertThat(ex.getMessage()).hasLineCount(1001).contains("line 1001: url: x"));
     }
 
     @ParameterizedTest
@@ -124,7 +156,7 @@ class MonitorBatchTest {
     void idThatTheHubReservesMakesItsLineInvalid(String id) {
         assertThatExceptionOfType(InvalidInputException.class)
             .isThrownBy(() -> csv("@handle,http://a.example,1s\n" + id + ",http://a.example,1s\n"))
-            .withMessageStartingWith("line 3: id: " + id);
+            .withMessageStartingWith("1 of 2 monitors is invalid:\nline 3: id: " + id);
     }
 
     @Test
