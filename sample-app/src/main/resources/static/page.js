@@ -6,6 +6,7 @@ const TIMEOUT = 15_000;
 const SLOW = 1_000; // the response time in milliseconds at which a bar stops growing
 const BAR = 6;
 const HEIGHT = 30;
+const MAX_MEGABYTES = 16; // of an imported file, as on the server
 
 const list = document.getElementById("monitors");
 const added = document.getElementById("added");
@@ -14,6 +15,7 @@ const file = document.getElementById("file");
 const status = document.getElementById("status");
 const removal = document.getElementById("removal");
 const rows = new Map();
+const earlierPages = []; // the value of `after` for each page before this one
 let after = "";
 let next;
 let timer;
@@ -32,10 +34,17 @@ function showMessage(text, kind = "info") {
   added.scrollTop = 0;
 }
 
-/** Name the monitors that a request has added, which it may have done although others failed. */
-function describeAdded(outcomes = []) {
+/**
+ * List the errors of a request and the monitors that it has added, which it may have done although others failed.
+ * Either list can be long, so the number of added monitors comes first and their names last.
+ */
+function describeOutcome(errors, outcomes = []) {
   const ids = outcomes.filter(({ outcome }) => outcome === "started").map(({ id }) => id);
-  return ids.length > 0 ? `Added ${ids.length.toLocaleString("en")} ${ids.length === 1 ? "monitor" : "monitors"}: ${ids.join(", ")}` : "";
+  if (ids.length === 0) {
+    return errors.join("\n");
+  }
+  const summary = `Added ${ids.length.toLocaleString("en")} ${ids.length === 1 ? "monitor" : "monitors"}`;
+  return errors.length === 0 ? `${summary}: ${ids.join(", ")}` : [`${summary}.`, ...errors, `Added: ${ids.join(", ")}`].join("\n");
 }
 
 /**
@@ -46,9 +55,8 @@ async function send(url, options, ifInvalid = "") {
   try {
     const response = await fetch(url, options);
     const { outcomes, detail = `Request failed (${response.status}).` } = await response.json().catch(() => ({}));
-    // The errors come first, because a long list of added monitors would hide them.
     const errors = response.ok ? [] : [response.status < 500 && !outcomes ? ifInvalid : "", detail];
-    showMessage([...errors, describeAdded(outcomes)].filter(Boolean).join("\n"), response.ok ? "info" : "bad");
+    showMessage(describeOutcome(errors.filter(Boolean), outcomes), response.ok ? "info" : "bad");
     return response.ok;
   } catch {
     showMessage("Cannot reach this member.", "bad");
@@ -69,13 +77,24 @@ function part(parent, name, className) {
   return node;
 }
 
+/** Ignore an action while it is in progress, as after a second press of Enter. */
+function oneAtATime(action) {
+  let busy = false;
+  return async () => {
+    if (!busy) {
+      busy = true;
+      await action().finally(() => busy = false);
+    }
+  };
+}
+
 function button(parent, onClick) {
   const node = part(parent, "button");
   node.type = "button";
-  node.addEventListener("click", async () => {
+  node.addEventListener("click", oneAtATime(async () => {
     await onClick();
     load();
-  });
+  }));
   return node;
 }
 
@@ -184,13 +203,23 @@ function showIncident({ monitor, incident }) {
   }
 }
 
-function showRetest(row, id, progress) {
-  const { done = 0, failed = 0, total = 1 } = progress?.value ?? {};
-  row.retesting = progress?.status === "RUNNING";
+/** The progress and the stored result arrive in any order, and the result may be that of an earlier retest. */
+function isOutdated(update, shown) {
+  if (update.tally.startedAt === shown?.tally.startedAt) {
+    return shown.status === "COMPLETED";
+  }
+  return Date.parse(update.tally.startedAt) < Date.parse(shown?.tally.startedAt);
+}
+
+function showRetest(row, id, update) {
+  const { startedAt, done = 0, failed = 0, total = 1 } = update?.tally ?? {};
+  row.latestRetest = update;
+  row.retesting = update?.status === "RUNNING";
   row.retest.textContent = row.retesting ? "Cancel" : "Retest";
   row.retest.setAttribute("aria-label", row.retesting ? `Cancel the retest of ${id}` : `Retest ${id}`);
   Object.assign(row.progress, { hidden: !row.retesting, max: total, value: done });
-  row.tally.textContent = progress ? `Retest ${progress.status.toLowerCase()}: ${failed} of ${done} checks failed` : "";
+  const time = row.retesting ? "" : ` (${new Date(startedAt).toLocaleString("en-GB")})`;
+  row.tally.textContent = update ? `Retest ${update.status.toLowerCase()}: ${failed} of ${done} checks failed${time}` : "";
   showOrHideIncident(row);
 }
 
@@ -208,7 +237,7 @@ function watchIncidents(ids) {
     stream?.addEventListener("open", () => {
       open = true;
       warn("incidents", "");
-      // A retest may have ended while the page was disconnected. The server reports those that still run.
+      // A retest may have ended while the page was disconnected. The server reports those that run or have completed.
       rows.forEach((row, id) => row.retesting && showRetest(row, id));
     });
     // The server ends each stream after some minutes, so only a failed attempt to connect is a problem.
@@ -220,15 +249,20 @@ function watchIncidents(ids) {
       warn("incidents", "");
     }
     stream?.addEventListener("retest", (event) => {
-      const { monitor, progress } = JSON.parse(event.data);
-      if (rows.has(monitor)) {
-        showRetest(rows.get(monitor), monitor, progress);
+      const update = JSON.parse(event.data);
+      const row = rows.get(update.monitor);
+      if (row && update.tally && !isOutdated(update, row.latestRetest)) {
+        showRetest(row, update.monitor, update);
       }
     });
   }
 }
 
 function show(page) {
+  if (page.monitors.length === 0 && earlierPages.length > 0) {
+    turnTo(earlierPages.pop());
+    return;
+  }
   const shown = new Set(page.monitors.map((report) => report.monitor.id));
   rows.forEach((row, id) => {
     if (!shown.has(id)) {
@@ -252,7 +286,7 @@ function show(page) {
     loadSnoozes().catch(() => {});
   }
   next = page.next;
-  document.getElementById("no-monitors").hidden = shown.size > 0 || after !== "";
+  document.getElementById("no-monitors").hidden = shown.size > 0;
   document.getElementById("pages").hidden = !next && after === "";
   document.getElementById("first").disabled = after === "";
   document.getElementById("next").disabled = !next;
@@ -286,10 +320,10 @@ function turnTo(place) {
   load();
 }
 
-async function add(event) {
-  event.preventDefault();
+async function add() {
   const { url, id, interval } = Object.fromEntries(new FormData(form));
   const name = id.trim() || url.trim().replace(/^\w+:\/*/, "").replace(/\/$/, "");
+  showMessage("Adding the monitor …");
   const started = await send("monitors", {
     method: "POST",
     headers: { "Content-Type": "application/json" },
@@ -303,12 +337,16 @@ async function add(event) {
 }
 
 async function importFile() {
-  if (file.files.length > 0) {
+  const [chosen] = file.files;
+  file.value = "";
+  if (chosen?.size > MAX_MEGABYTES * 1024 * 1024) {
+    // The server closes the connection of a much larger upload, so its response would not arrive.
+    showMessage(`No monitors were added.\nThe file is larger than ${MAX_MEGABYTES} MB. Split it into several files.`, "bad");
+  } else if (chosen) {
     const body = new FormData();
-    body.append("file", file.files[0]);
+    body.append("file", chosen);
     showMessage("Importing the file …");
     await send("monitors/import", { method: "POST", body }, "No monitors were added.");
-    file.value = "";
     load();
   }
 }
@@ -325,9 +363,18 @@ document.getElementById("dismiss").addEventListener("click", () => {
   showMessage("");
   file.focus({ preventScroll: true });
 });
-form.addEventListener("submit", add);
+form.addEventListener("submit", (event) => event.preventDefault());
+form.addEventListener("submit", oneAtATime(add));
 file.addEventListener("change", importFile);
-document.getElementById("first").addEventListener("click", () => turnTo(""));
-document.getElementById("next").addEventListener("click", () => turnTo(next));
+document.getElementById("first").addEventListener("click", () => {
+  earlierPages.length = 0;
+  turnTo("");
+});
+document.getElementById("next").addEventListener("click", () => {
+  if (next !== after) {
+    earlierPages.push(after);
+    turnTo(next);
+  }
+});
 document.addEventListener("visibilitychange", load);
 load();

@@ -2,6 +2,7 @@ package io.processhub.sample;
 
 import java.io.IOException;
 import java.io.Serial;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -36,7 +38,9 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.context.TestPropertySource;
+import org.springframework.web.util.UriUtils;
 
+import static io.processhub.sample.ProblemAssertions.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -46,9 +50,10 @@ import static org.awaitility.Awaitility.await;
 @Tag("entities")
 @Tag("messages")
 @Tag("transactions")
-@TestPropertySource(properties = { "sample.database=jdbc:h2:mem:incidents;DB_CLOSE_DELAY=-1",
-        "processhub.durability.store=jdbc", "sample.escalate-after=1h", "sample.timeout=10s",
-        "management.endpoint.processhub.show-values=always", "spring.application.name=monitor-incident-test" })
+@TestPropertySource(
+        properties = { "sample.database=jdbc:h2:mem:incidents;DB_CLOSE_DELAY=-1", "processhub.durability.store=jdbc",
+                "sample.escalate-after=1h", "sample.timeout=10s", "management.endpoint.processhub.show-values=always",
+                "spring.application.name=monitor-incident-test", "sample.summary-cron=@yearly" })
 @Import(MonitorIncidentTest.Gateway.class)
 @Tag("extended")
 class MonitorIncidentTest extends OneMemberTest {
@@ -177,6 +182,62 @@ class MonitorIncidentTest extends OneMemberTest {
             assertThat(progress.getLast().status()).isEqualTo(ChildProgress.Status.CANCELED);
             assertThat(hub.messagePauses()).isEmpty();
         }
+    }
+
+    @Test
+    @Tag("long")
+    void retestThatEndsWhileTheTabIsHiddenShowsItsResult(@Autowired ProcessHubTemplate hub) throws Exception {
+        List<ChildProgress.Status> statuses = new CopyOnWriteArrayList<>();
+        try (Chromium browser = Chromium.start();
+                StateWatch _ = hub.watchProgress(RetestApi.class, "hidden", RetestApi.Tally.class,
+                        (update) -> update.map(ChildProgress::status).ifPresent(statuses::add))) {
+            hub.start(monitor("hidden", "/503")).join().orThrow();
+            BrowserPage page = browser.page();
+            page.open(this.api.base() + "/");
+            page.activate("Retest hidden");
+            page.awaitText(".incident output", "Retest running");
+            setHidden(page, true);
+            await().until(() -> statuses.contains(ChildProgress.Status.COMPLETED));
+            setHidden(page, false);
+            page.awaitText(".incident output", "Retest completed: 20 of 20 checks failed");
+
+            // A new page shows the result too, but prefers a later retest.
+            page.open(this.api.base() + "/?again");
+            page.awaitText(".incident output", "Retest completed: 20 of 20 checks failed");
+            page.screenshots("retested");
+            page.activate("Retest hidden");
+            page.awaitText(".incident output", "Retest running");
+            page.open(this.api.base() + "/");
+            page.activate("Cancel the retest of hidden");
+            page.awaitText(".incident output", "Retest canceled");
+            assertThat(page.problems()).isEmpty();
+
+            this.api.delete("/monitors/hidden");
+            await().until(() -> hub.entities(RetestApi.class, RetestApi.Tally.class).find("hidden").isEmpty());
+        }
+    }
+
+    private static void setHidden(BrowserPage page, boolean hidden) {
+        page.evaluate("Object.defineProperty(document, 'hidden', { value: " + hidden + ", configurable: true })"
+                + ".dispatchEvent(new Event('visibilitychange'))");
+    }
+
+    @Test
+    void idsOfSchedulesAndEntitiesAreNotMonitors(@Autowired ProcessHubTemplate hub) {
+        hub.entity(IncidentApi.class, "active").report(Instant.now(), null);
+        String schedule = "@schedule/summary";
+        await().until(() -> hub.find(schedule).isPresent());
+        for (String id : List.of(schedule, "@entity/incident/active", "@entity/incident/passivated")) {
+            String path = "/monitors/" + UriUtils.encode(id, StandardCharsets.UTF_8);
+            Stream
+                .of(Stream.of("", "/retest").map((route) -> this.api.delete(path + route)),
+                        Stream.of("", "/owner", "/incident").map((route) -> this.api.get(path + route)),
+                        Stream.of("/pause", "/resume", "/retest", "/incident/acknowledge", "/incident/snooze")
+                            .map((route) -> this.api.post(path + route, "application/json", "")))
+                .flatMap((responses) -> responses)
+                .forEach((response) -> problem(response, 404, "Monitor '" + id + "' does not exist"));
+        }
+        assertThat(hub.find(schedule)).isPresent();
     }
 
     @Test

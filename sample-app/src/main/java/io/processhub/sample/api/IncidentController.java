@@ -51,7 +51,7 @@ final class IncidentController {
     record Update(String monitor, @Nullable Incident incident) {
     }
 
-    record RetestUpdate(String monitor, ChildProgress<RetestApi.Tally> progress) {
+    record RetestUpdate(String monitor, ChildProgress.Status status, RetestApi.@Nullable Tally tally) {
     }
 
     IncidentController(Monitors monitors, @Nullable Incidents incidents) {
@@ -123,15 +123,25 @@ final class IncidentController {
             stream.onCompletion(watch::close);
             StateWatch retest = incidents().watchRetest(monitor.id(), (progress) -> {
                 if (progress.isPresent()) {
-                    stream.send(SseEmitter.event().name("retest").data(new RetestUpdate(monitor.id(), progress.get())));
+                    send(stream, new RetestUpdate(monitor.id(), progress.get().status(), progress.get().value()));
                 }
             });
             stream.onCompletion(retest::close);
+            StateWatch result = incidents().watchRetestResult(monitor.id(), (tally) -> {
+                if (tally.isPresent()) {
+                    send(stream, new RetestUpdate(monitor.id(), ChildProgress.Status.COMPLETED, tally.get()));
+                }
+            });
+            stream.onCompletion(result::close);
         }
         this.streams.add(stream);
         stream.onCompletion(() -> this.streams.remove(stream));
         stream.onTimeout(stream::complete);
         return stream;
+    }
+
+    private static void send(SseEmitter stream, RetestUpdate update) throws IOException {
+        stream.send(SseEmitter.event().name("retest").data(update));
     }
 
     /** End the streams, because a graceful shutdown would wait for them. */

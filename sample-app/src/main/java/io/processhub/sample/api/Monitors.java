@@ -105,9 +105,11 @@ final class Monitors {
     }
 
     ChildRecord require(String id) {
-        return this.hub.find(checked(id))
-            .filter(UptimeMonitor::isMonitor)
-            .orElseThrow(() -> Problems.notFound("Monitor '" + id + "' does not exist"));
+        return this.hub.find(checked(id)).filter(UptimeMonitor::isMonitor).orElseThrow(() -> notFound(id));
+    }
+
+    private static RuntimeException notFound(String id) {
+        return Problems.notFound("Monitor '" + id + "' does not exist");
     }
 
     private static boolean runs(ChildRecord row) {
@@ -145,8 +147,11 @@ final class Monitors {
         }
     }
 
-    /** Return the given ID if it is a valid child ID, and reject it otherwise. */
+    /** Return the given ID if a monitor can have it, and reject it otherwise. */
     static String checked(String id) {
+        if (UptimeMonitor.isReserved(id)) {
+            throw notFound(id);
+        }
         try {
             return ChildKey.of(id).value();
         }

@@ -21,6 +21,7 @@ import io.processhub.MessagePause;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StateWatch;
+import io.processhub.StoredEntities;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.stereotype.Service;
@@ -72,6 +73,8 @@ public final class Incidents {
     /** End the retest, the snooze and the incident of a monitor that was removed. */
     public void close(String monitor) {
         cancelRetest(monitor);
+        retestResults().find(idOf(monitor))
+            .ifPresent((_) -> this.hub.deleteEntity(RetestApi.class, idOf(monitor)).join());
         endSnoozes(List.of(monitor));
         find(monitor).ifPresent((_) -> resolveIfRemoved(monitor));
     }
@@ -139,6 +142,15 @@ public final class Incidents {
 
     public StateWatch watchRetest(String monitor, StateWatch.Listener<ChildProgress<RetestApi.Tally>> listener) {
         return this.hub.watchProgress(RetestApi.class, idOf(monitor), RetestApi.Tally.class, listener);
+    }
+
+    /** Watch the result of the latest retest that has completed. */
+    public StateWatch watchRetestResult(String monitor, StateWatch.Listener<RetestApi.Tally> listener) {
+        return retestResults().watch(idOf(monitor), listener);
+    }
+
+    private StoredEntities<RetestApi.Tally> retestResults() {
+        return this.hub.entities(RetestApi.class, RetestApi.Tally.class);
     }
 
     /** Return the latest events, newest first. */
