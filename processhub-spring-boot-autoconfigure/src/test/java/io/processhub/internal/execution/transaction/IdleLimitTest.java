@@ -13,22 +13,28 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.metrics.IMetricsTracker;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -74,7 +80,7 @@ class IdleLimitTest {
     /** An application's way to connect. */
     enum Setup {
 
-        DEFAULTS, NO_AUTO_COMMIT, TIMEOUT_IN_THE_URL, TIMEOUT_IN_INIT_SQL, LAZY, LATE_METRICS,
+        DEFAULTS, NO_AUTO_COMMIT, TIMEOUT_IN_THE_URL, TIMEOUT_IN_INIT_SQL, LAZY, LATE_METRICS, LEAK_DETECTION,
 
         /** A wrapper discards the session's settings when it returns a connection. */
         RESET_ON_RETURN,
@@ -131,7 +137,8 @@ class IdleLimitTest {
             if (setup == Setup.LATE_METRICS) {
                 application.pool.setMetricsTrackerFactory((_, _) -> new IMetricsTracker() {
                 });
-                assertThat(application.use(Borrower.CHILD)).isEqualTo(LIMIT);
+                assertThat(application.use(Borrower.APPLICATION_WITHOUT_SPRING)).isEqualTo("0");
+                assertThat(application.fewestRoundTrips()).isEqualTo(2);
             }
             for (int i = 0; i < 60; i++) {
                 Borrower borrower = Borrower.values()[random.nextInt(Borrower.values().length)];
@@ -140,6 +147,35 @@ class IdleLimitTest {
                     assertThat(application.use(borrower)).as("%s in step %d", borrower, i)
                         .isEqualTo(limited ? LIMIT : setup.ownTimeout());
                 }
+            }
+        }
+    }
+
+    @Test
+    void borrowerThatWaitsWhileMetricsAreBoundIsNotLimited() throws Exception {
+        try (Application application = new Application(Setup.DEFAULTS, server.url(), 1)) {
+            assertThat(application.fewestRoundTrips()).isEqualTo(2);
+            MeterRegistry meters = new SimpleMeterRegistry();
+            FutureTask<String> waiting = new FutureTask<>(application::showWithoutSpring);
+            application.asChild(() -> application.transactions.execute((_) -> {
+                Thread.ofPlatform().start(waiting);
+                await().until(() -> application.pool.getHikariPoolMXBean().getThreadsAwaitingConnection() == 1);
+                application.pool.setMetricRegistry(meters);
+                return application.show();
+            }));
+            assertThat(waiting.get()).isEqualTo("0");
+            assertThat(meters.get("hikaricp.connections.acquire").timer().count()).isOne();
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void poolStillDetectsLeaks(CapturedOutput output) throws Exception {
+        try (Application application = new Application(Setup.LEAK_DETECTION, server.url(), 1)) {
+            assertThat(application.fewestRoundTrips()).isEqualTo(2);
+            try (Connection _ = application.pool.getConnection()) {
+                await().untilAsserted(
+                        () -> assertThat(output).contains("Apparent connection leak", "poolStillDetectsLeaks"));
             }
         }
     }
@@ -264,6 +300,7 @@ class IdleLimitTest {
             });
             this.pool.setMaximumPoolSize(connections);
             this.pool.setAutoCommit(setup != Setup.NO_AUTO_COMMIT);
+            this.pool.setLeakDetectionThreshold((setup == Setup.LEAK_DETECTION) ? 2000 : 0);
             if (setup == Setup.TIMEOUT_IN_INIT_SQL) {
                 this.pool.setConnectionInitSql("set " + SETTING + " = '20min'");
             }

@@ -1,16 +1,16 @@
 package io.processhub.internal.storage.jdbc.reserve;
 
 import java.lang.reflect.Field;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.Objects;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.pool.HikariPool;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -23,30 +23,38 @@ import io.processhub.internal.support.context.ThreadContext;
  * Hikari pool, before the borrower receives it.
  * <p>
  * Hikari's public metrics do not name the connection, and a wrapper around the connection
- * would be visible to the application. However, the pool passes each entry to a private
- * adapter of those metrics, on the borrower's thread. This class decorates that adapter.
+ * would be visible to the application. However, the pool passes each entry to its leak
+ * detector on the borrower's thread, even if detection is off. This class decorates the
+ * detector, which the pool never replaces, unlike the adapter of its metrics.
  */
-final class HikariBorrowers {
+final class HikariBorrowers implements MethodInterceptor {
 
     private final HikariDataSource pool;
 
-    private final Field adapter;
-
     private final Field connection;
 
-    private final Method borrowed;
+    private HikariBorrowers(HikariDataSource pool) {
+        this.pool = pool;
+        this.connection = field(
+                ClassUtils.resolveClassName("com.zaxxer.hikari.pool.PoolEntry", HikariPool.class.getClassLoader()),
+                "connection");
+    }
 
     /**
-     * Prepare to observe a pool that has started.
+     * Observe a pool that has started, unless that has been done.
      * @throws RuntimeException if this version of Hikari lacks the members
      */
-    HikariBorrowers(HikariDataSource pool) {
-        Class<?> entry = ClassUtils.resolveClassName("com.zaxxer.hikari.pool.PoolEntry",
-                HikariPool.class.getClassLoader());
-        this.pool = pool;
-        this.adapter = field(HikariPool.class, "metricsTracker");
-        this.connection = field(entry, "connection");
-        this.borrowed = ClassUtils.getMethod(this.adapter.getType(), "recordBorrowStats", entry, long.class);
+    static synchronized void observe(HikariDataSource pool) {
+        Field detector = field(HikariPool.class, "leakTaskFactory");
+        Object target = Objects.requireNonNull(ReflectionUtils.getField(detector, pool.getHikariPoolMXBean()));
+        if (!AopUtils.isAopProxy(target)) {
+            ProxyFactory proxy = new ProxyFactory(target);
+            proxy.addAdvice(new HikariBorrowers(pool));
+            proxy.setFrozen(true);
+            // Only a subclass in Hikari's class loader overrides package-private methods.
+            ReflectionUtils.setField(detector, pool.getHikariPoolMXBean(),
+                    proxy.getProxy(HikariPool.class.getClassLoader()));
+        }
     }
 
     private static Field field(Class<?> type, String name) {
@@ -55,31 +63,12 @@ final class HikariBorrowers {
         return field;
     }
 
-    /**
-     * Decorate the adapter unless that has been done. The pool replaces it if its metrics
-     * are bound after its start.
-     */
-    void observe() {
-        if (!isObserver(currentAdapter())) {
-            decorate();
+    @Override
+    public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+        if (invocation.getMethod().getName().equals("schedule")) {
+            report(invocation.getArguments()[0]);
         }
-    }
-
-    private synchronized void decorate() {
-        Object target = currentAdapter();
-        if (!isObserver(target)) {
-            Class<?> type = this.adapter.getType();
-            ReflectionUtils.setField(this.adapter, this.pool.getHikariPoolMXBean(),
-                    Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] { type }, new Observer(target)));
-        }
-    }
-
-    private Object currentAdapter() {
-        return Objects.requireNonNull(ReflectionUtils.getField(this.adapter, this.pool.getHikariPoolMXBean()));
-    }
-
-    private static boolean isObserver(Object adapter) {
-        return adapter instanceof Proxy && Proxy.getInvocationHandler(adapter) instanceof Observer;
+        return invocation.proceed();
     }
 
     private void report(@Nullable Object entry) {
@@ -90,26 +79,6 @@ final class HikariBorrowers {
             Dialects.borrowed(pooled, transactions != null && transactions.isConnectingWithIdleLimit(),
                     Duration.ofMillis(timeout));
         }
-    }
-
-    private final class Observer implements InvocationHandler {
-
-        private final Object target;
-
-        Observer(Object target) {
-            this.target = target;
-        }
-
-        @Override
-        public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments)
-                throws Throwable {
-            if (arguments != null && method.equals(HikariBorrowers.this.borrowed)) {
-                report(arguments[0]);
-            }
-            return AopUtils.invokeJoinpointUsingReflection(this.target, method,
-                    (arguments != null) ? arguments : new Object[0]);
-        }
-
     }
 
 }

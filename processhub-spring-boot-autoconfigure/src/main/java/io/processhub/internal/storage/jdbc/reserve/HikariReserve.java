@@ -66,8 +66,6 @@ final class HikariReserve implements AutoCloseable {
 
     private final ConnectionBudget budget;
 
-    private final HikariBorrowers borrowers;
-
     private final Candidates candidates = new Candidates();
 
     /**
@@ -96,7 +94,7 @@ final class HikariReserve implements AutoCloseable {
                 "lastAccessed"));
         ReflectionUtils.makeAccessible(this.lastReturn);
         this.budget = new ConnectionBudget(pool::getMaximumPoolSize);
-        this.borrowers = new HikariBorrowers(pool);
+        HikariBorrowers.observe(pool);
     }
 
     private static ConcurrentBag<?> entriesOf(HikariDataSource pool) {
@@ -109,7 +107,6 @@ final class HikariReserve implements AutoCloseable {
 
     /** Make the reserve available to the current thread. */
     void attach() {
-        this.borrowers.observe();
         this.preferred.set(this.candidates);
     }
 
