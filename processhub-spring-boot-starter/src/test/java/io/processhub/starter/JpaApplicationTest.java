@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.CallOptions;
 import io.processhub.ChildContext;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
@@ -136,6 +137,30 @@ class JpaApplicationTest {
 
     @Tag("long")
     @Test
+    void keyedCallIsRepeatedIfItsConnectionIsLostDuringTheCommit() {
+        try (TestDatabase database = TestDatabase.postgres();
+                ClusterTestKit cluster = TestApplications.kit(Shop.class, Buyer.class)
+                    .properties("spring.datasource.url=" + database.url(), "spring.autoconfigure.exclude=",
+                            "spring.jpa.hibernate.ddl-auto=create", "eureka.client.enabled=false",
+                            "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always")
+                    .start(1)) {
+            database.jdbc().execute("""
+                    create sequence commits;
+                    create function cut() returns trigger language plpgsql as $$ begin
+                        perform pg_terminate_backend(pg_backend_pid()) where nextval('commits') = 1;
+                        return null;
+                    end $$;
+                    create constraint trigger cut after insert on purchase initially deferred
+                        for each row execute function cut()""");
+
+            assertThat(cluster.hub().entity(BuyerApi.class, "1", CallOptions.idempotent("first")).buy()).isOne();
+            assertThat(database.jdbc().queryForObject("select last_value from commits", Long.class)).isEqualTo(2);
+            assertThat(database.jdbc().queryForList("select id from purchase")).hasSize(1);
+        }
+    }
+
+    @Tag("long")
+    @Test
     void onlyTheWritingTransactionsOfChildrenGetTheIdleLimit() {
         try (TestDatabase database = TestDatabase.postgres();
                 ClusterTestKit cluster = TestApplications.kit(Shop.class, TimeoutReader.class)
@@ -249,6 +274,34 @@ class JpaApplicationTest {
         @Id
         @GeneratedValue
         long id;
+
+    }
+
+    interface BuyerApi {
+
+        long buy();
+
+    }
+
+    @HubProcess(value = "buyer", idleTimeout = "10m")
+    static class Buyer implements BuyerApi {
+
+        private final State<Long> purchases;
+
+        private final EntityManager entities;
+
+        Buyer(State<Long> purchases, EntityManager entities) {
+            this.purchases = purchases;
+            this.entities = entities;
+        }
+
+        @Override
+        @Transactional
+        public long buy() {
+            this.entities.persist(new Purchase());
+            this.purchases.update(0L, (old) -> old + 1);
+            return this.purchases.get();
+        }
 
     }
 

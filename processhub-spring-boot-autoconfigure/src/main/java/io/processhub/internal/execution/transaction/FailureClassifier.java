@@ -33,8 +33,8 @@ public final class FailureClassifier {
     }
 
     /**
-     * Record that a transaction could not even be rolled back. Spring then reports that
-     * failure instead of the original one.
+     * Record that a transaction has lost its connection. Spring may then report the
+     * failure of its rollback instead of the original one.
      */
     void lostConnection() {
         this.writeFailure = this.writeFailure

@@ -337,6 +337,11 @@ final class TransactionConnection implements HubSynchronization {
         return this.shared != null;
     }
 
+    /** Return whether the joined connection broke before its transaction had ended. */
+    boolean isLost() {
+        return this.shared != null && this.shared.isConnectionLost();
+    }
+
     /**
      * Let JPA run its callbacks and meet its constraints before the state's row is
      * locked.

@@ -66,6 +66,9 @@ public final class TransactionParticipant implements HubSynchronization {
     /** The write of the state, if it waits for the commit. */
     private @Nullable LastWrite lastWrite;
 
+    /** Whether the commit includes a write of the state, which shows its outcome. */
+    private boolean writesState;
+
     private boolean suspended;
 
     private boolean ended;
@@ -288,6 +291,7 @@ public final class TransactionParticipant implements HubSynchronization {
     }
 
     private boolean writeState(SharedTransaction shared, TransactionalStore.Commit commit, boolean mayCombine) {
+        this.writesState = true;
         this.lastWrite = mayCombine ? shared.combineWithCommit(commit) : null;
         return this.lastWrite != null || shared.write(commit);
     }
@@ -313,11 +317,6 @@ public final class TransactionParticipant implements HubSynchronization {
         catch (SQLException ex) {
             this.written = adoption;
             ThreadTransactions.committing(transaction);
-            if (last.isConnectionLost()) {
-                // The connection may have been lost long before. Unless the write can be
-                // revoked, the child restarts.
-                this.unit.failures().lostConnection();
-            }
             throw ex;
         }
     }
@@ -334,10 +333,22 @@ public final class TransactionParticipant implements HubSynchronization {
 
     @Override
     public void afterCompletion(int status) {
-        if (status == STATUS_UNKNOWN && this.connection != null && this.connection.isJoined() && this.written == null) {
+        if (status != STATUS_COMMITTED && isRepeatableAfterLostConnection(status)) {
             this.unit.failures().lostConnection();
         }
         end(status == STATUS_COMMITTED);
+    }
+
+    private boolean isRepeatableAfterLostConnection(int status) {
+        if (this.connection == null || !this.connection.isJoined()) {
+            return false;
+        }
+        if (this.written == null) {
+            // No commit was sent, and the rollback has failed.
+            return status == STATUS_UNKNOWN;
+        }
+        // Unless the write can be revoked, the child restarts from its stored state.
+        return this.writesState && this.connection.isLost();
     }
 
     @Override

@@ -539,6 +539,11 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         }
 
         @Override
+        public boolean isConnectionLost() {
+            return this.joined.isConnectionLost();
+        }
+
+        @Override
         public @Nullable String release(boolean staysInUse) {
             return this.joined.release(staysInUse);
         }

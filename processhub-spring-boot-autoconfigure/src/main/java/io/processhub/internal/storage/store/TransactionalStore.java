@@ -149,9 +149,6 @@ public interface TransactionalStore {
          */
         boolean writeAndCommit() throws SQLException;
 
-        /** Return whether a failed attempt has found the connection to be broken. */
-        boolean isConnectionLost();
-
     }
 
     /** A transaction that the application controls. Used by its thread. */
@@ -199,6 +196,9 @@ public interface TransactionalStore {
 
         /** Commit what was added after the application had already committed. */
         void commitLateChanges();
+
+        /** Return whether the connection broke before the transaction had ended. */
+        boolean isConnectionLost();
 
         /**
          * Restore the connection's settings after the transaction has ended.

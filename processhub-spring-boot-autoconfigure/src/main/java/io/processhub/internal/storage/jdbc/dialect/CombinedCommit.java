@@ -25,8 +25,6 @@ public final class CombinedCommit implements TransactionalStore.LastWrite {
 
     private final Function<SQLException, RuntimeException> writeFailure;
 
-    private boolean connectionLost;
-
     /**
      * Prepare a commit.
      * @param session a session whose dialect has {@link CombinedStatements}
@@ -72,15 +70,8 @@ public final class CombinedCommit implements TransactionalStore.LastWrite {
             return false;
         }
         catch (SQLException ex) {
-            boolean aborted = TRANSACTION_ABORTED.equals(ex.getSQLState());
-            this.connectionLost = !aborted;
-            return aborted;
+            return TRANSACTION_ABORTED.equals(ex.getSQLState());
         }
-    }
-
-    @Override
-    public boolean isConnectionLost() {
-        return this.connectionLost;
     }
 
 }

@@ -137,7 +137,7 @@ public final class DatabaseMatcher {
         }
         SqlSession session = Dialects.of(connection).open(connection, this.timeout, SqlSession.Commit::send);
         session.join(qualifier);
-        return new JoinedSession(this.executor, session, match == Match.SAME);
+        return new JoinedSession(this.executor, session, Dialects.physical(connection), match == Match.SAME);
     }
 
     /** Remove an idle limit that was left on a connection to any database. */

@@ -41,6 +41,9 @@ public final class JoinedSession {
 
     private final SqlSession session;
 
+    /** The driver's connection, which a vendor's wrapper replaces in a failover. */
+    private final Connection physical;
+
     /** Whether the connection is known to reach the hub's server. */
     private final boolean confirmed;
 
@@ -48,9 +51,12 @@ public final class JoinedSession {
 
     private boolean keptAlive;
 
-    JoinedSession(SqlExecutor executor, SqlSession session, boolean confirmed) {
+    private boolean lostBeforeRelease;
+
+    JoinedSession(SqlExecutor executor, SqlSession session, Connection physical, boolean confirmed) {
         this.executor = executor;
         this.session = session;
+        this.physical = physical;
         this.confirmed = confirmed;
     }
 
@@ -75,27 +81,25 @@ public final class JoinedSession {
         if (!this.session.limitIdleTime(idleTimeout, Collections.max(List.of(idleTimeout, MAX_OWN_TIMEOUT)))) {
             return;
         }
-        // A pool's proxy is not thread-safe.
-        Connection physical = Dialects.physical(this.session.connection());
         this.keptAlive = true;
         Threads.virtual("processhub-keep-alive").start(() -> {
             Threads.runUntilInterrupted(() -> {
                 while (!this.released.await(idleTimeout.toMillis() / 3, TimeUnit.MILLISECONDS)
                         && condition.getAsBoolean()) {
-                    if (!isInUse(physical)) {
-                        ping(physical);
+                    if (!isInUse()) {
+                        ping();
                     }
                 }
             });
         });
     }
 
-    private boolean isInUse(Connection physical) {
+    private boolean isInUse() {
         Dialect.SessionQueries queries = this.session.dialect().sessionQueries();
         String inUse = (queries != null) ? queries.inUse() : null;
         try {
             return inUse != null
-                    && this.executor.execute((own) -> own.exists(new Sql(inUse, Dialects.sessionId(physical))));
+                    && this.executor.execute((own) -> own.exists(new Sql(inUse, Dialects.sessionId(this.physical))));
         }
         catch (RuntimeException ex) {
             log.debug("Failed to look for the session of a transaction.", ex);
@@ -103,14 +107,26 @@ public final class JoinedSession {
         }
     }
 
-    private synchronized void ping(Connection physical) {
+    /** Uses the driver's connection, because a pool's proxy is not thread-safe. */
+    private synchronized void ping() {
         try {
             if (this.released.getCount() > 0) {
-                this.session.dialect().ping(physical);
+                this.session.dialect().ping(this.physical);
             }
         }
         catch (SQLException ex) {
             log.debug("Failed to keep the session of a transaction alive.", ex);
+        }
+    }
+
+    /** Return whether the connection broke while the transaction was using it. */
+    public boolean isConnectionLost() {
+        try {
+            // After the release, its owner may close a healthy connection.
+            return (this.released.getCount() == 0) ? this.lostBeforeRelease : this.physical.isClosed();
+        }
+        catch (SQLException ex) {
+            return true;
         }
     }
 
@@ -121,6 +137,7 @@ public final class JoinedSession {
      * returns to its pool
      */
     public @Nullable String release(boolean staysInUse) {
+        this.lostBeforeRelease = isConnectionLost();
         // Wait for a ping that is in flight, and send no other.
         synchronized (this) {
             this.released.countDown();
