@@ -39,6 +39,7 @@
     <!-- With H2 2.5.252, a kill loses commits once space in the file is reused. Run the sample's long LocalDatabaseTest before
          you raise this version. The library's tests use that of Spring Boot. -->
     <sample.h2.version>2.4.240</sample.h2.version>
+    <aws-jdbc-wrapper.version>4.4.0</aws-jdbc-wrapper.version>
     <archunit.version>1.5.1</archunit.version>
     <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>

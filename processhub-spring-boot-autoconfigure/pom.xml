@@ -253,7 +253,7 @@
     <dependency>
       <groupId>software.amazon.jdbc</groupId>
       <artifactId>aws-advanced-jdbc-wrapper</artifactId>
-      <version>4.4.0</version>
+      <version>${aws-jdbc-wrapper.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

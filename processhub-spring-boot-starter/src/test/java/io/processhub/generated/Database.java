@@ -12,7 +12,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.generated.Plan.Driver;
 import io.processhub.generated.Plan.Setting;
+import io.processhub.support.AuroraCluster;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.PostgresServer;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,8 @@ final class Database implements AutoCloseable {
     /** Only the members connect through this, so that the audit stays fast. */
     private @Nullable DatabaseEndpoint slowEndpoint;
 
+    private @Nullable AuroraCluster aurora;
+
     Database(AtomicReference<PostgresServer> primary, Plan plan) throws IOException {
         this.primary = primary;
         this.plan = plan;
@@ -49,7 +53,7 @@ final class Database implements AutoCloseable {
         if (plan.has(Setting.ROLE_IDLE_TIMEOUT)) {
             administer("alter role " + this.name + " set idle_in_transaction_session_timeout = '30s'");
         }
-        if (plan.has(Event.SWITCHOVER)) {
+        if (plan.has(Event.SWITCHOVER) || plan.has(Driver.AWS_WRAPPER)) {
             this.endpoint = new DatabaseEndpoint(primary.get().url());
             this.resources.add(this.endpoint);
         }
@@ -64,6 +68,12 @@ final class Database implements AutoCloseable {
         if (plan.has(Setting.SYNCHRONOUS_STANDBY) || plan.has(Event.SWITCHOVER)) {
             this.standby = primary.get().startReplica(plan.has(Setting.SYNCHRONOUS_STANDBY));
         }
+        if (plan.has(Driver.AWS_WRAPPER)) {
+            this.aurora = new AuroraCluster(this.endpoint,
+                    primary.get().url().replace("/postgres?", "/" + this.name + "?"),
+                    (this.standby != null) ? this.standby.url() : null);
+            this.resources.add(this.aurora);
+        }
     }
 
     private void administer(String sql) {
@@ -71,7 +81,8 @@ final class Database implements AutoCloseable {
     }
 
     String membersUrl() {
-        return (this.slowEndpoint != null) ? this.slowEndpoint.url() : url();
+        String url = (this.slowEndpoint != null) ? this.slowEndpoint.url() : url();
+        return (this.aurora != null) ? this.aurora.wrap(url) : url;
     }
 
     void delayResponses(Duration delay) {

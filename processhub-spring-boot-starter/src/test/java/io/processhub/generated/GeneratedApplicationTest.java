@@ -111,6 +111,13 @@ class GeneratedApplicationTest {
 
     @Tag("long")
     @TestFactory
+    DynamicTest faultsBehindTheAwsWrapper() {
+        return test(Plan.of(4, "CALLS,KEYS,MESSAGES_OF_CHILDREN,INSTANT,SLOW_AFTER,JDBC,JPA,PRESET,"
+                + "PAUSE,LOST_CONNECTIONS,SWITCHOVER,SIGKILL,AWS_WRAPPER"));
+    }
+
+    @Tag("long")
+    @TestFactory
     Stream<DynamicTest> newSeeds() {
         Instant end = Instant.now().plus(Duration.ofMinutes(Long.getLong("processhub.minutes", 10)));
         return LongStream.iterate(Long.getLong("processhub.first-seed", System.currentTimeMillis()), (seed) -> seed + 1)

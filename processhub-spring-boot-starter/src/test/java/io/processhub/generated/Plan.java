@@ -64,6 +64,14 @@ record Plan(long seed, List<Enum<?>> choices) {
 
     }
 
+    /** No seed selects these; a plan has to name them. */
+    enum Driver {
+
+        /** The members connect through the AWS Advanced JDBC Wrapper. */
+        AWS_WRAPPER
+
+    }
+
     static Plan of(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Plan magnitudes = new Plan(seed, magnitudes(seed, random));
@@ -145,7 +153,7 @@ record Plan(long seed, List<Enum<?>> choices) {
     static Plan of(long seed, String names) {
         List<Enum<?>> all = Stream
             .<Enum<?>[]>of(Feature.values(), Behavior.values(), Access.values(), Setting.values(), Event.values(),
-                    Delay.values(), Crowd.values(), Sizes.values())
+                    Delay.values(), Crowd.values(), Sizes.values(), Driver.values())
             .flatMap(Stream::of)
             .toList();
         return new Plan(seed,

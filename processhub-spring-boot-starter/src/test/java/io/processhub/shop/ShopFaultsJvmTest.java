@@ -2,6 +2,7 @@ package io.processhub.shop;
 
 import io.processhub.shop.Breakpoints.Kind;
 import io.processhub.shop.ShopScenario.Size;
+import io.processhub.support.AuroraCluster;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.MySqlServer;
 import io.processhub.support.PostgresServer;
@@ -31,6 +32,20 @@ class ShopFaultsJvmTest {
     }
 
     @Tag("long")
+    @Test
+    void postgresBehindTheAwsWrapper() throws Exception {
+        try (PostgresServer server = PostgresServer.startOrSkip();
+                DatabaseEndpoint endpoint = new DatabaseEndpoint(server.url());
+                AuroraCluster aurora = new AuroraCluster(endpoint, server.url(), null);
+                ShopScenario shop = new ShopScenario("aws-wrapper", server.url(), new Size(2, 100, 300, 500, false),
+                        "spring.datasource.url=" + aurora.wrap(endpoint.url()))) {
+            endpoint.switchTo(shop.relayUrl());
+            aurora.firstInstance().switchTo(shop.relayUrl());
+            shop.run(server::kill, server::restart, Kind.BEFORE_WRITE);
+        }
+    }
+
+    @Tag("long")
     @Tag("weekly")
     @Test
     void mySql() throws Exception {
@@ -55,22 +70,30 @@ class ShopFaultsJvmTest {
     @Tag("long")
     @Test
     void databaseFailsOverAndIsRestored() throws Exception {
-        failOverAndRestore("database");
+        failOverAndRestore("database", false);
+    }
+
+    @Tag("long")
+    @Test
+    void databaseFailsOverAndIsRestoredBehindTheAwsWrapper() throws Exception {
+        failOverAndRestore("database", true);
     }
 
     @Tag("long")
     @Tag("weekly")
     @Test
     void databaseFailsOverAndIsRestoredUnderDivergence() throws Exception {
-        failOverAndRestore("divergence");
+        failOverAndRestore("divergence", false);
     }
 
-    private static void failOverAndRestore(String strategy) throws Exception {
+    private static void failOverAndRestore(String strategy, boolean wrapped) throws Exception {
         try (PostgresServer first = PostgresServer.startOrSkip();
                 PostgresServer second = first.startReplica(false);
                 DatabaseEndpoint endpoint = new DatabaseEndpoint(first.url());
-                ShopScenario shop = new ShopScenario("failover-" + strategy, endpoint.url(),
-                        new Size(2, 100, 200, 0, false), "processhub.partition-tolerance.strategy=" + strategy)) {
+                AuroraCluster aurora = new AuroraCluster(endpoint, first.url(), second.url());
+                ShopScenario shop = new ShopScenario("failover-" + (wrapped ? "aws-wrapper" : strategy), endpoint.url(),
+                        new Size(2, 100, 200, 0, false), "processhub.partition-tolerance.strategy=" + strategy,
+                        "spring.datasource.url=" + (wrapped ? aurora.wrap(endpoint.url()) : endpoint.url()))) {
             shop.startTransfers();
             second.stopReplicating(first);
             shop.awaitTransfers();
@@ -83,8 +106,10 @@ class ShopFaultsJvmTest {
             second.restore();
             shop.awaitWrites("a restore");
             try (PostgresServer third = second.startReplica(true)) {
+                aurora.firstInstance().switchTo(third.url());
                 shop.awaitTransfers();
                 endpoint.vanish();
+                aurora.secondInstance().vanish();
                 third.promote();
                 endpoint.switchTo(third.url());
                 shop.awaitWrites("a vanished host");

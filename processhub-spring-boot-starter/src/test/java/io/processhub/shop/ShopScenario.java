@@ -101,6 +101,11 @@ final class ShopScenario implements AutoCloseable {
             .toList());
     }
 
+    /** Return the URL through which the members must connect for commits to be broken. */
+    String relayUrl() {
+        return this.relay.url();
+    }
+
     /**
      * Inject all faults, and audit the shop.
      * @param freezes where the copier is in its transaction, for each freeze

@@ -18,6 +18,7 @@ import io.processhub.internal.execution.transaction.AccountCluster.Handle;
 import io.processhub.internal.execution.transaction.Accounts.Bean;
 import io.processhub.internal.execution.transaction.Accounts.Refused;
 import io.processhub.internal.storage.jdbc.dialect.Dialects;
+import io.processhub.support.AuroraCluster;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.PostgresServer;
 import io.processhub.support.TestApplications;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.jdbc.util.CoreServicesContainer;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
@@ -37,7 +39,6 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.TransientDataAccessResourceException;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -97,7 +98,11 @@ class CombinedCommitClusterTest {
     }
 
     private static Handle accountWithABooking() throws Refused {
-        Handle account = cluster.create("serial");
+        return accountWithABooking(cluster);
+    }
+
+    private static Handle accountWithABooking(AccountCluster members) throws Refused {
+        Handle account = members.create("serial");
         account.call().transactional(script((a) -> a.book(1)));
         return account;
     }
@@ -227,18 +232,22 @@ class CombinedCommitClusterTest {
 
     @Test
     void keyedCallIsRepeatedIfItsConnectionIsCutBeforeTheCommitArrives() throws Refused {
-        Handle account = accountWithABooking();
+        cutBeforeTheCommit(accountWithABooking(), endpoint, COMBINED);
+    }
+
+    private static void cutBeforeTheCommit(Handle account, DatabaseEndpoint network, String commit) throws Refused {
         AtomicInteger runs = new AtomicInteger();
         AtomicInteger session = new AtomicInteger();
-        endpoint.pauseAt(COMBINED);
         CompletableFuture<Long> reply = inBackground(() -> account.keyed("cut").transactional(script((a) -> {
-            runs.incrementAndGet();
             session.set(a.jdbc().queryForObject("select pg_backend_pid()", Integer.class));
             a.book(2);
+            if (runs.incrementAndGet() == 1) {
+                network.pauseAt(commit);
+            }
         })));
-        await().until(endpoint::isPaused);
+        await().until(network::isPaused);
         admin.queryForList("select pg_terminate_backend(?, 60000)", session.get());
-        endpoint.resume();
+        network.resume();
 
         assertThat(TestApplications.get(reply)).isEqualTo(3);
         assertThat(runs).hasValue(2);
@@ -247,7 +256,10 @@ class CombinedCommitClusterTest {
 
     @Test
     void keyedCallIsNotRepeatedIfItsConnectionIsCutAfterTheCommitHasArrived() throws Refused, SQLException {
-        Handle account = accountWithABooking();
+        cutAfterTheCommit(accountWithABooking());
+    }
+
+    private static void cutAfterTheCommit(Handle account) throws Refused, SQLException {
         AtomicInteger runs = new AtomicInteger();
         AtomicReference<Connection> connection = new AtomicReference<>();
         CompletableFuture<Long> reply;
@@ -255,12 +267,12 @@ class CombinedCommitClusterTest {
             other.createStatement().execute("select pg_advisory_lock(1)");
             reply = inBackground(() -> account.keyed("cut").transactional(script((a) -> {
                 runs.incrementAndGet();
-                connection.set(DataSourceUtils.getConnection(a.jdbc().getDataSource()));
+                connection.set(a.jdbc().execute(Dialects::physical));
                 a.book(2);
                 atCommit(a, "select pg_advisory_xact_lock(1)");
             })));
             awaitWait("advisory");
-            Dialects.physical(connection.get()).abort(Runnable::run);
+            connection.get().abort(Runnable::run);
         }
 
         assertThat(TestApplications.get(reply)).isEqualTo(3);
@@ -275,17 +287,40 @@ class CombinedCommitClusterTest {
 
     @Test
     void locksAreReleasedIfTheMemberFreezesBeforeTheCommit() throws Refused {
-        Handle account = accountWithABooking();
-        endpoint.pauseAt(COMBINED);
-        CompletableFuture<Throwable> failure = inBackground(() -> failureOfBooking(account,
-                (a) -> a.jdbc().execute("set local idle_in_transaction_session_timeout = 1000")));
-        await().until(endpoint::isPaused);
+        freezeBeforeTheCommit(accountWithABooking(), endpoint, COMBINED);
+    }
+
+    private static void freezeBeforeTheCommit(Handle account, DatabaseEndpoint network, String commit) throws Refused {
+        CompletableFuture<Throwable> failure = inBackground(() -> failureOfBooking(account, (a) -> {
+            a.jdbc().execute("set local idle_in_transaction_session_timeout = 1000");
+            network.pauseAt(commit);
+        }));
+        await().until(network::isPaused);
         // This statement waits for the lock on the uncommitted row.
         admin.update("insert into ledger values (?, 2)", account.id());
-        endpoint.resume();
+        network.resume();
 
         assertThat(TestApplications.get(failure)).isNotNull();
         account.assertState(1L);
+    }
+
+    /**
+     * Behind a vendor's wrapper, the commit follows the write as a request of its own.
+     */
+    @Test
+    @Tag("long")
+    void cutsAndAFreezeHaveTheSameOutcomesBehindTheAwsWrapper() throws Exception {
+        try (DatabaseEndpoint network = new DatabaseEndpoint(server.url());
+                AuroraCluster aurora = new AuroraCluster(network, network.url(), null);
+                AccountCluster wrapped = new AccountCluster(aurora.wrap(network.url()) + "&prepareThreshold=0",
+                        "processhub.hub-id=wrapped", "processhub.durability.time-limit=4s")) {
+            cutBeforeTheCommit(accountWithABooking(wrapped), network, "COMMIT");
+            cutAfterTheCommit(accountWithABooking(wrapped));
+            freezeBeforeTheCommit(accountWithABooking(wrapped), network, "COMMIT");
+        }
+        finally {
+            CoreServicesContainer.getInstance().getMonitorService().stopAndRemoveAll();
+        }
     }
 
     @Test

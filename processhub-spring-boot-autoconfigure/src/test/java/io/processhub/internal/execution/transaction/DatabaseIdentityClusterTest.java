@@ -1,6 +1,5 @@
 package io.processhub.internal.execution.transaction;
 
-import java.net.URI;
 import java.sql.Statement;
 import java.util.List;
 
@@ -11,6 +10,7 @@ import io.processhub.ChildCallException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.execution.transaction.AccountCluster.Handle;
 import io.processhub.internal.execution.transaction.Accounts.Refused;
+import io.processhub.support.AuroraCluster;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.MariaDbServer;
 import io.processhub.support.PostgresServer;
@@ -48,11 +48,8 @@ class DatabaseIdentityClusterTest {
         try (PostgresServer first = PostgresServer.startOrSkip();
                 PostgresServer second = first.startReplica(true);
                 DatabaseEndpoint endpoint = new DatabaseEndpoint(first.url());
-                DatabaseEndpoint _ = new DatabaseEndpoint(first.url(), "127.0.0.2", portOf(endpoint.url()));
-                DatabaseEndpoint _ = new DatabaseEndpoint(second.url(), "127.0.0.3", portOf(endpoint.url()))) {
-            mockAuroraTopology(first);
-            String url = endpoint.url().replace("jdbc:", "jdbc:aws-wrapper:")
-                    + "&wrapperDialect=aurora-pg&clusterInstanceHostPattern=127.0.0.%3F:" + portOf(endpoint.url());
+                AuroraCluster aurora = new AuroraCluster(endpoint, first.url(), second.url())) {
+            String url = aurora.wrap(endpoint.url());
             // The wrapper itself substitutes the writer's host only for Amazon's host
             // names.
             String writerUrl = url.replace("//127.0.0.1", "//127.0.0.2");
@@ -78,20 +75,6 @@ class DatabaseIdentityClusterTest {
                 CoreServicesContainer.getInstance().getMonitorService().stopAndRemoveAll();
             }
         }
-    }
-
-    /** The instances are named after the last number of their addresses. */
-    private static void mockAuroraTopology(PostgresServer first) {
-        new JdbcTemplate(first.database()).execute(
-                """
-                        create function pg_catalog.aurora_db_instance_identifier() returns text language sql as
-                            $$ select case when inet_server_port() = %d then '2' else '3' end $$;
-                        create function pg_catalog.aurora_replica_status() returns table (server_id text, session_id text,
-                                cpu float, replica_lag_in_msec float, last_update_timestamp timestamptz) language sql as
-                            $$ select id, case when (id = aurora_db_instance_identifier()) <> pg_is_in_recovery()
-                                then 'MASTER_SESSION_ID' else id end, 0::float, 0::float, now() from unnest(array['2', '3']) id $$
-                        """
-                    .formatted(portOf(first.url())));
     }
 
     @Test
@@ -209,10 +192,6 @@ class DatabaseIdentityClusterTest {
         pool.setJdbcUrl(url);
         pool.setMaximumPoolSize(1);
         return pool;
-    }
-
-    private static int portOf(String url) {
-        return URI.create(url.substring("jdbc:".length())).getPort();
     }
 
 }
