@@ -84,7 +84,8 @@ public final class MonitorBatch {
         }
         catch (InvalidInputException ex) {
             this.invalid++;
-            ex.faults().forEach((fault) -> this.problems.add(place + ": " + fault));
+            // A quoted value may contain a line break.
+            ex.faults().forEach((fault) -> this.problems.add(place + ": " + fault.replaceAll("\\p{Cntrl}", "?")));
         }
     }
 

@@ -77,8 +77,8 @@ record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable Strin
                     "id: " + shortened(given) + " (expected: at most " + ChildKey.MAX_LENGTH + " characters)");
         }
         if (given.equals(".") || given.equals("..") || given.chars().anyMatch(Character::isISOControl)) {
-            throw new InvalidInputException("id: " + shortened(given.replaceAll("\\p{Cntrl}", "?"))
-                    + " (expected: a single line of text other than . or ..)");
+            throw new InvalidInputException(
+                    "id: " + shortened(given) + " (expected: a single line of text other than . or ..)");
         }
         if (UptimeMonitor.isReserved(given)) {
             throw new InvalidInputException("id: " + shortened(given) + " (the hub reserves @entity/ and @schedule/)");

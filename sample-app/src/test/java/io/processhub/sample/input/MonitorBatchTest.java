@@ -61,6 +61,14 @@ class MonitorBatchTest {
                         "line 5: id: c is already used by line 4. Choose a unique id.", "line 5: url: blank"));
     }
 
+    @Test
+    void lineBreakInAValueDoesNotSplitItsFault() {
+        assertThatExceptionOfType(InvalidInputException.class)
+            .isThrownBy(() -> csv("\"a\nb\",\"http://a\nb\",\"1\nminute\""))
+            .satisfies((ex) -> assertThat(ex.getMessage().lines()).hasSize(3)
+                .allMatch((line) -> line.startsWith("line 2: ")));
+    }
+
     /** The first bytes of an .xlsx or .ods file, and those of an .xls file. */
     @ParameterizedTest
     @ValueSource(strings = { "504b03041400060008000000210062ee9d68", "d0cf11e0a1b11ae100000000" })
