@@ -60,11 +60,6 @@ public final class StateReader {
         this.codec = new StateCodec(settings.serializer(), settings.maxStateSize());
     }
 
-    /** Return the maximum number of bytes of a state. */
-    public int maxStateSize() {
-        return this.codec.maxSize();
-    }
-
     /**
      * Return the stores that may hold a type. Only a member with its class knows whether
      * it is durable.

@@ -85,6 +85,8 @@ public final class LocalHub implements Hub {
 
     private final StateReader reader;
 
+    private final int maxStateSize;
+
     private final Watches watches;
 
     private final SourceRefreshes refreshes;
@@ -102,6 +104,7 @@ public final class LocalHub implements Hub {
         this.cluster = access.cluster();
         this.types = children.types();
         this.states = children.states().store();
+        this.maxStateSize = children.states().maxStateSize();
         this.reader = new StateReader(children.states(), this.types, () -> run().awaitTrustedDatabase());
         this.watches = new Watches(this.reader, (key) -> run().view().records().find(key),
                 (key) -> childLookups().confirm(key), this::canRead,
@@ -388,6 +391,11 @@ public final class LocalHub implements Hub {
 
     public StateReader states() {
         return this.reader;
+    }
+
+    /** Return the maximum number of bytes of a child's state. */
+    public int maxStateSize() {
+        return this.maxStateSize;
     }
 
     public Watches watches() {

@@ -82,7 +82,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         this.clock = schedules.clock();
         this.createdAt = this.clock.instant();
         this.beans = beans;
-        this.maxStateSize = entry.hub().hub().states().maxStateSize();
+        this.maxStateSize = entry.hub().hub().maxStateSize();
     }
 
     @Override

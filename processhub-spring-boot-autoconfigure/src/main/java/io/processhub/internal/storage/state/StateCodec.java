@@ -49,11 +49,6 @@ public final class StateCodec {
         this.maxSize = maxSize;
     }
 
-    /** Return the maximum number of bytes of a state. */
-    public int maxSize() {
-        return this.maxSize;
-    }
-
     /**
      * Warm up the serializer, which is slow for the first state of a type. Concurrent
      * callers wait, because they would otherwise repeat the same work.
