@@ -1,15 +1,15 @@
 import { act, read } from "./api.js";
-import { actionButton, ask, confirm } from "./dialog.js";
+import { actionButton, confirm } from "./dialog.js";
 import { h } from "./dom.js";
 import { during, erased, notify, reportsNewErasure } from "./notices.js";
-import { children, count, date, findMember, fullTime, mainReplica, memberName, number } from "./widgets.js";
+import { children, count, date, findMember, fullTime, mainReplica, memberName, memberNames, number } from "./widgets.js";
 
 /** The operator actions, with their confirmations and results. Each function takes the view's context and returns a button. */
 
 /** A confirmation counts at most this many rows of a list. */
 const MAX_COUNTED = 200;
 
-const WAITING = "Waiting for the hub…";
+export const WAITING = "Waiting for the hub…";
 const SCHEDULE_TAG = "processhub.schedule";
 const PAUSE_DURATIONS = [["", "Until resumed"], ["5m", "5 minutes"], ["30m", "30 minutes"], ["2h", "2 hours"], ["1d", "1 day"]];
 const JOINING_MEMBER = "new-member:5701";
@@ -21,7 +21,12 @@ async function perform(context, operation, fields, done) {
   const since = Date.now();
   try {
     const result = await during(WAITING, () => act(context.hub, operation, fields));
-    notify(typeof done === "string" ? done : done(result), "good", since);
+    const text = typeof done === "string" ? done : done(result);
+    if (result?.unresponsive) {
+      notify(`${text} ${memberNames(context.summary, result.unresponsive)} does not respond, so this takes effect there only once it does.`, "bad");
+    } else {
+      notify(text, "good", since);
+    }
   } catch (error) {
     notify(error.message, "bad");
   }
@@ -29,7 +34,7 @@ async function perform(context, operation, fields, done) {
 }
 
 /** Create the button of an action, or nothing if the user may not act. `subject` completes its accessible name. */
-const offer = (context, label, subject, onclick, attributes = {}) => context.mayAct
+export const offer = (context, label, subject, onclick, attributes = {}) => context.mayAct
   && actionButton(label, onclick, { "aria-label": `${label} ${subject}`, ...attributes, disabled: context.stale || attributes.disabled });
 
 /**
@@ -258,44 +263,21 @@ async function erase(context, entity) {
   context.refresh();
 }
 
-/** A deleted entity can still have messages, so this action needs no stored entity. */
-export const eraseEntity = (context, { type, id }) => offer(context, "Erase", id, async () => await confirm(async () => ({
-  title: `Erase ${id}?`,
-  label: "Erase",
-  text: `This erases ${erased(await act(context.hub, "erase", { type, id, dryRun: "true" }))}. Pending messages from other senders are given up, and `
-    + "their onFailure messages are sent. This cannot be undone. It takes some seconds. If the application keeps writing to the entity, "
-    + "the erasure deletes those writes too, and fails after some minutes.",
-})) && erase(context, { type, id }), { class: "danger", key: "erase" });
-
-/** The browser names the line and the column of a syntax error. */
-function requireJson(text) {
-  try {
-    JSON.parse(text);
-  } catch (error) {
-    throw new Error(`The new state is not valid JSON. ${error.message}`);
-  }
+/** The pending messages of a busy entity come and go, and the erasure also deletes later ones. Their number therefore needs no new confirmation. */
+async function describeErasure(context, { type, id }) {
+  const counts = await act(context.hub, "erase", { type, id, dryRun: "true" });
+  return {
+    title: `Erase ${id}?`,
+    label: "Erase",
+    text: `This erases ${erased(counts)}. Pending messages from other senders are given up, and their onFailure messages are sent. This cannot be undone. `
+      + "It takes some seconds. If the application keeps writing to the entity, the erasure deletes those writes too, and fails after some minutes.",
+    outcome: erased({ ...counts, messages: 0 }),
+  };
 }
 
-/**
- * The state stays text, because parsing it would round large numbers. After a rejection, the editor reopens with the user's text. The hub
- * itself checks that the state is still the one that the user has seen.
- */
-export const replaceState = (context, { type, id, json, revision }) => offer(context, "Edit state", `of ${id}`, async () => {
-  const editor = h("textarea", { id: "new-state", rows: 10, spellcheck: "false", model: json });
-  let problem = "";
-  while (await ask(`Replace the state of ${id}?`, "The new state is validated, and is stored only if the entity has not changed since you opened this editor.",
-    "Replace", problem, h("label", {}, "State as JSON", editor))) {
-    try {
-      requireJson(editor.value);
-      await during(WAITING, () => act(context.hub, "replace-state", { type, id, revision, json: editor.value }));
-      notify(`Replaced the state of ${id}.`, "good");
-      break;
-    } catch (error) {
-      problem = h("p", { class: "notice bad", role: "alert" }, error.message);
-    }
-  }
-  context.refresh();
-}, { disabled: !revision });
+/** A deleted entity can still have messages, so this action needs no stored entity. */
+export const eraseEntity = (context, { type, id }) => offer(context, "Erase", id,
+  async () => await confirm(() => describeErasure(context, { type, id })) && erase(context, { type, id }), { class: "danger", key: "erase" });
 
 export function cordonOrUncordon(context, { id, name, status }) {
   const label = status === "CORDONED" ? "Uncordon" : "Cordon";
@@ -320,19 +302,25 @@ function outage({ summary }, { stopping, quorum }, leaving) {
     quorum === "UNKNOWN" && "This instance only calls, and does not know whether the other members keep the quorum.");
 }
 
+const whileUnresponsive = ({ summary }, { unresponsive = [] }) => unresponsive.length > 0
+  && `${memberNames(summary, unresponsive)} does not respond, so no child can move from or to it, and its active entities are not counted.`;
+
 function effectOfDrain(context, member, plan) {
   if (plan.error) {
     return `The member leaves the hub. It is unknown how many children will stop: ${plan.error.message}`;
   }
   const handedOver = member.active - plan.stopping;
   return sentences(handedOver > 0 ? `The member hands over ${children(handedOver)} and leaves the hub.` : "The member leaves the hub.",
-    outage(context, plan, member));
+    outage(context, plan, member), whileUnresponsive(context, plan));
 }
 
 /** A member can also be drained if the plan is unavailable, for example because the distribution strategy fails. */
 export const drain = (context, { id, name }) => confirmed(context, "Drain", name, async () => {
   const [summary, plan] = await Promise.all([loadSummary(context), loadPlan(context, { id }).catch((error) => ({ error }))]);
   const member = findMember(summary, id);
+  if (member?.silentSeconds) {
+    return nothing("drain", "The member does not respond, so it cannot hand over its children.");
+  }
   return !member || ["DRAINING", "UNREACHABLE"].includes(member.status) ? nothing("drain", "The member has left the hub, or is leaving.")
     : sentences(effectOfDrain({ summary }, member, plan), "The member's application keeps running, and must be restarted to rejoin.",
       id === summary.localMember && "This member serves the dashboard, so this page will stop showing live data.");
@@ -360,6 +348,7 @@ export const preview = (context, member) => actionButton(member ? "Preview" : "P
   const plan = await loadPlan(context, member);
   return {
     title: member ? `If ${member.name} left` : "If another member joined",
-    text: sentences(plan.quorum !== "LOST" && describeMoves(context, plan, Boolean(member)), member ? outage(context, plan, member) : whileMovesPaused(context.summary)),
+    text: sentences(plan.quorum !== "LOST" && describeMoves(context, plan, Boolean(member)), member ? outage(context, plan, member) : whileMovesPaused(context.summary),
+      whileUnresponsive(context, plan)),
   };
 }), { disabled: context.stale, "aria-label": member && `Preview ${member.name} leaving`, title: member && "Show what would happen if this member left" });

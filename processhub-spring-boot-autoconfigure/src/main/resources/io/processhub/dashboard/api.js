@@ -1,3 +1,5 @@
+import { unreachable } from "./widgets.js";
+
 /** Sends requests to the endpoint. URLs are relative to the page, so they work under any path prefix. */
 
 const READ_TIMEOUT = 5_000;
@@ -9,7 +11,10 @@ const HEADERS = { Accept: "application/json, application/problem+json", "X-Reque
 /** Fields whose keys belong to the application. */
 const USER_DATA = new Set(["args", "metadata", "labels", "gains", "losses"]);
 
-/** A failed request. Its kind is `lost` (no response), `login`, `forbidden` or `rejected`. `memberLeft` means that it named a member that is gone. */
+/**
+ * A failed request. Its kind is `lost` (no response), `late` (no response, although the member serves other requests), `login`, `forbidden` or `rejected`.
+ * `memberLeft` means that it named a member that is gone.
+ */
 export class RequestError extends Error {
   constructor(kind, message, status, problem) {
     super(message);
@@ -41,8 +46,8 @@ async function send(url, options, timeout) {
     const text = await response.text();
     body = text && /json/.test(response.headers.get("Content-Type")) ? camelCase(JSON.parse(text, exact)) : undefined;
   } catch (error) {
-    throw new RequestError("lost", error.name === "TimeoutError"
-      ? `The member did not respond within ${timeout / 1000} s.` : "The member cannot be reached.");
+    const timedOut = error.name === "TimeoutError";
+    throw Object.assign(new RequestError("lost", timedOut ? `The member did not respond within ${timeout / 1000} s.` : "The member cannot be reached."), { timedOut });
   }
   const { status } = response;
   // Some proxies respond with their login page instead of a redirect.
@@ -69,26 +74,39 @@ export const query = (parameters) =>
 
 const path = (hub, part) => `./${encodeURIComponent(hub)}/${part}`;
 
+/** The summary needs neither the database nor a silent member, so it shows whether the member itself is the cause of a timeout. */
+async function explainTimeout(error, hub) {
+  const summary = await get(path(hub, "summary")).then(({ body }) => body, () => undefined);
+  if (!summary) {
+    return error;
+  }
+  const cause = unreachable(summary).length > 0 ? `its database, or for ${unreachable(summary).map(({ name }) => name).join(" or ")}` : "its database or for another member";
+  return new RequestError("late", `The data has not arrived within ${READ_TIMEOUT / 1000} s. The member that serves this page is running, but is waiting for ${cause}.`);
+}
+
 /** The endpoint words its rejections for callers of the API. Replace those that the state of the hub explains. */
 async function explain(error, hub, { member, leave }) {
   const named = member || leave;
-  const summary = error.kind === "rejected" && (error.status === 503 || (error.status === 400 && named))
+  const summary = error.kind === "rejected" && (error.status === 503 || ([400, 409].includes(error.status) && named))
     && await get(path(hub, "summary")).then(({ body }) => body, () => undefined);
   if (!summary) {
     return error;
   }
-  if (error.status === 400) {
-    error.memberLeft = !summary.members.some(({ id, status }) => status !== "UNREACHABLE" && (id === named || id.startsWith(`${named}#`)));
-    error.message = error.memberLeft ? "The member is no longer in the hub." : error.message;
-  } else if (!summary.alive || !summary.quorum.held) {
+  const target = summary.members.find(({ id, status, silentSeconds }) => (status !== "UNREACHABLE" || silentSeconds) && (id === named || id.startsWith(`${named}#`)));
+  if (error.status !== 503 && !target) {
+    error.memberLeft = true;
+    error.message = "The member is no longer in the hub.";
+  } else if (error.status === 409 && target.status !== "UP") {
+    error.message = `Nothing was changed, because ${target.name} no longer accepts children.`;
+  } else if (error.status === 503 && (!summary.alive || !summary.quorum.held)) {
     error.uncertain = true;
     error.message = summary.alive ? "The member that serves this page has no quorum." : "The hub is not running on the member that serves this page.";
   }
   return error;
 }
 
-export const read = (hub, part, parameters = {}) => get(`${path(hub, part)}?${query(parameters)}`)
-  .then(({ body }) => body, async (error) => Promise.reject(await explain(error, hub, parameters)));
+export const read = (hub, part, parameters = {}) => get(`${path(hub, part)}?${query(parameters)}`).then(({ body }) => body,
+  async (error) => Promise.reject(await (error.timedOut && part !== "summary" ? explainTimeout(error, hub) : explain(error, hub, parameters))));
 
 /** Whether the application expects the CSRF cookie's value, as Spring Security's `csrf.spa()` does, instead of the masked token. */
 let sendCookie = false;

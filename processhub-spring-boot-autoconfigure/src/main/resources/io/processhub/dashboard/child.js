@@ -96,14 +96,15 @@ const replicas = (summary, child) => child.replicas?.length > 0 && table([
 function livePage(context, { child, moves, state, progress }) {
   const { summary } = context;
   const status = childState(summary, child);
-  const idle = ["PAUSED", "PENDING", "PASSIVATED"].includes(status);
+  const noInstance = Boolean(entityHref(child.id)) && !mainReplica(child);
+  const idle = noInstance || ["PAUSED", "PENDING"].includes(status);
   const metadata = Object.entries(child.metadata ?? {}).filter(([name]) => !name.startsWith("processhub."));
   const args = json(child.args ?? null);
   return [
     title(child.id, statePill(status), h("div", { class: "buttons" },
       entityHref(child.id) && h("a", { class: "button", href: entityHref(child.id) }, "Show entity"),
       pauseOrResume(context, child.id, status === "PAUSED"), restart(context, child.id, idle), move(context, child, idle),
-      status !== "PASSIVATED" && stop(context, child))),
+      !noInstance && stop(context, child))),
     entityHref(child.id) && context.mayAct && h("p", { key: "no-pause", id: "no-pause", class: "note" }, "An entity cannot be paused. ",
       summary.messages && ["You can ", h("a", { href: href("messages", { state: "pending", type: child.type }) }, "pause the messages of its type"),
         " or of a group, but calls continue."]),
@@ -117,7 +118,7 @@ function livePage(context, { child, moves, state, progress }) {
         card("details", "Details", null, facts([
           ["Type", h("a", { href: href("children", { type: child.type }) }, child.type)],
           child.tags?.length > 0 && ["Tags", tagLinks(child.tags)],
-          status !== "PASSIVATED" && ["Epoch", String(child.epoch)],
+          !noInstance && ["Epoch", String(child.epoch)],
           ["Restart policy", child.restart
             ? `${child.restart.mode.toLowerCase()}, at most ${count(child.restart.maxRestarts, "restart")} in ${period(child.restart.within)}` : "The hub's default"],
           ["Grace period", period(child.shutdown)],

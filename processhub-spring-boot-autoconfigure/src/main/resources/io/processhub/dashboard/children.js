@@ -4,8 +4,8 @@ import { h } from "./dom.js";
 import { PAGE_SIZE, filterForm, pager } from "./lists.js";
 import { href } from "./route.js";
 import {
-  STATES, address, childLink, childState, children as countChildren, empty, heading, mainReplica, memberLabel, memberName, relativeTime, replicaState,
-  statePill, table, tagLinks,
+  STATES, address, childLink, childState, children as countChildren, empty, heading, mainReplica, memberLabel, memberName, memberNames, relativeTime,
+  replicaState, statePill, table, tagLinks,
 } from "./widgets.js";
 
 /** The searchable list of children. */
@@ -46,6 +46,9 @@ function rows(context, found) {
   ], found, (child) => child.id);
 }
 
+const missingEntities = ({ summary }, { unresponsive = [] }) => unresponsive.length > 0
+  && h("p", { key: "missing", id: "missing", class: "note" }, `The list lacks the active entities of ${memberNames(summary, unresponsive)}, which did not respond.`);
+
 function nothingFound({ params }, { memberLeft }) {
   if (memberLeft) {
     return empty("This member is not in the hub.");
@@ -78,6 +81,7 @@ export const children = {
       h("section", { id: "children", class: "card", "aria-label": "Children" },
         filters(context),
         page && (page.children?.length > 0 ? rows(context, page.children) : nothingFound(context, page)),
+        page && missingEntities(context, page),
         pager(context, page, countChildren(page?.children?.length ?? 0))),
     ];
   },

@@ -36,7 +36,7 @@ export const cancelDialog = () => dialog.close();
 export const isEditing = () => dialog.open && dialog.querySelector("textarea") !== null;
 
 function isSameOutcome(one, other) {
-  const [before, after] = [one, other].map(({ text, label }) => `${label} ${text}`.split(/(?<=\s)(\d[\d,]*)(?= [a-z])/));
+  const [before, after] = [one, other].map(({ text, outcome = text, label }) => `${label} ${outcome}`.split(/(?<=\s)(\d[\d,]*)(?= [a-z])/));
   const value = (digits) => Number(digits.replaceAll(",", ""));
   return before.length === after.length && before.every((part, i) =>
     (i % 2 === 0 ? part === after[i] : Math.abs(value(after[i]) - value(part)) <= TOLERANCE * value(part)));
@@ -45,7 +45,7 @@ function isSameOutcome(one, other) {
 /**
  * Return whether the user has confirmed what an action would do now. `describe` reads that from the hub, and returns the dialog's `title`,
  * `text`, `label` and `controls`, or nothing if the action needs no confirmation. It runs again after each confirmation, and the question is
- * repeated if its outcome has changed.
+ * repeated if its outcome has changed. An `outcome` is compared instead of a text that also has figures that do not matter.
  */
 export async function confirm(describe) {
   const view = location.hash;

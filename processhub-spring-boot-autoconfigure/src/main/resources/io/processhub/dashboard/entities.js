@@ -1,7 +1,8 @@
-import { deleteEntity, eraseEntity, replaceState } from "./actions.js";
+import { deleteEntity, eraseEntity } from "./actions.js";
 import { read } from "./api.js";
 import { loadProgress, progressCard } from "./child.js";
 import { h } from "./dom.js";
+import { replaceState } from "./editor.js";
 import { PAGE_SIZE, filterForm, pager } from "./lists.js";
 import { messageRows } from "./messages.js";
 import { moveList } from "./moves.js";
@@ -12,7 +13,10 @@ import {
 
 /** The list of stored entities, and the page of one. Neither activates an entity. */
 
-const status = ({ unreadable, active }) => (unreadable ? pill("Unreadable", "bad") : statePill(active ? "ACTIVE" : "PASSIVATED"));
+/** The endpoint omits `active` if the entity's member does not respond. */
+const stateOf = ({ active }) => (active ? "ACTIVE" : active === false ? "PASSIVATED" : "UNREACHABLE");
+
+const status = (found) => (found.unreadable ? pill("Unreadable", "bad") : statePill(stateOf(found)));
 
 const rows = (found) => table([
   ["ID", ({ type, id, unreadable, lastError }) => [h("a", { class: "id", href: href("entity", { type, id }), title: id }, id),
@@ -57,7 +61,7 @@ const details = (found) => [
       ["Size", count(found.bytes, "byte")],
       found.writtenAt && ["Written", fullTime(found.writtenAt)],
       ["Alarm", found.alarm ? fullTime(found.alarm) : "None"],
-      ["Instance", found.active ? childLink(`@entity/${found.type}/${found.id}`) : "None"],
+      ["Instance", found.active ? childLink(`@entity/${found.type}/${found.id}`) : found.active === false ? "None" : "Unknown, because its member does not respond"],
     ]))),
   found.lastError && card("last-error", "Last error", null, code(errorText(found.lastError), "Last error"),
     h("p", { class: "note" }, "An error remains on record after its cause has been fixed.")),
@@ -82,16 +86,16 @@ export const entity = {
 
   async load(hub, { type, id }, earlier, summary) {
     const key = `@entity/${type}/${id}`;
-    const [stored, messages, { moves = [], rangeMove }, progress] = await Promise.all([
+    const [stored, messages, { moves = [], rangeMove, unresponsive = [] }, progress] = await Promise.all([
       read(hub, "entity", { type, id }).then((found) => ({ found }), (error) => (error.status === 404 ? { missing: true } : Promise.reject(error))),
       loadMessages(hub, key, summary),
       read(hub, "moves", { id: key, limit: 1 }),
       loadProgress(hub, key),
     ]);
-    return { ...stored, messages, moves: rangeMove ? [rangeMove] : moves, progress };
+    return { ...stored, messages, moves: rangeMove ? [rangeMove] : moves, movesUnknown: unresponsive.length > 0, progress };
   },
 
-  render: (context, { found, missing, messages, moves, progress } = {}) => [
+  render: (context, { found, missing, messages, moves, movesUnknown, progress } = {}) => [
     h("a", { class: "back", href: backTo("entities", { type: context.params.type }) }, "← Entities"),
     h("div", { class: "title" }, heading(h("span", { class: "id" }, context.params.id)),
       found && status(found),
@@ -101,6 +105,6 @@ export const entity = {
     found && details(found),
     missing && card("missing", "Not found", null, empty("This entity is neither stored nor active.")),
     messages && messagesCard(context, messages),
-    found && card("last-move", "Last move", null, moveList(context.summary, moves, "No move is on record.")),
+    found && card("last-move", "Last move", null, moveList(context.summary, moves, movesUnknown ? "Unknown, because the entity's member does not respond." : "No move is on record.")),
   ],
 };

@@ -1,6 +1,6 @@
 import { h } from "./dom.js";
 import { href } from "./route.js";
-import { button, clock, memberName, pill } from "./widgets.js";
+import { button, clock, memberName, pill, unreachable } from "./widgets.js";
 
 /** Renders what surrounds every view: the top bar, and the banner that reports when the data is not live. */
 
@@ -30,7 +30,7 @@ export const bar = (page) => h("div", { class: "inner" },
 
 const notice = (tone, title, text, action) => h("div", { class: `notice ${tone}` }, h("div", {}, h("strong", {}, title), h("p", {}, text)), action);
 
-export function banner({ failure, summary, updatedAt, viewError }) {
+export function banner({ failure, summary, updatedAt, viewError, tab }) {
   if (failure?.kind === "login" || failure?.kind === "forbidden") {
     return notice("bad", failure.kind === "login" ? "Your login has expired" : "Access denied", "Sign in again to see the hub.",
       button("Sign in", () => location.reload()));
@@ -46,5 +46,10 @@ export function banner({ failure, summary, updatedAt, viewError }) {
   if (summary && !summary.quorum.held) {
     return notice("warn", "This member has no quorum", "What it reports about other members may be out of date.");
   }
-  return viewError && notice("bad", "The request was rejected", viewError.message);
+  const silent = summary && tab !== "overview" ? unreachable(summary) : [];
+  return [
+    viewError && notice("bad", viewError.status < 500 ? "The request was rejected" : "The data is unavailable", viewError.message),
+    silent.length > 0 && notice("warn", `${silent.map(({ name }) => name).join(", ")} ${silent.length === 1 ? "is" : "are"} unreachable`,
+      "The state of the children there is unknown. Their progress, their recent failures and the active entities among them are missing."),
+  ];
 }

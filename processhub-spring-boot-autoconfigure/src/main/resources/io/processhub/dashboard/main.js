@@ -65,7 +65,7 @@ async function load() {
   const hub = params.hub ?? opened.hubs[0];
   const nextSummary = read(hub, "summary");
   const [loaded, result] = await Promise.all([nextSummary, view.load(hub, params, data, nextSummary).then((value) => ({ value }), (error) => {
-    if (error.kind !== "rejected") {
+    if (!["rejected", "late"].includes(error.kind)) {
       throw error;
     }
     return { error };

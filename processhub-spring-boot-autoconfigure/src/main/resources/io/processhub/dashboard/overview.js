@@ -4,7 +4,7 @@ import { h } from "./dom.js";
 import { moveList } from "./moves.js";
 import { legend, ring } from "./ring.js";
 import { href } from "./route.js";
-import { STATES, address, card, childLink, children, color, count, duration, facts, heading, memberLabel, number, pill, statePill, table } from "./widgets.js";
+import { STATES, address, card, childLink, children, color, count, duration, facts, heading, memberLabel, memberPill, number, pill, table, unreachable } from "./widgets.js";
 
 /** The overview of a hub. It needs no data besides the summary. */
 
@@ -32,15 +32,22 @@ const MAX_COUNT = 10_000;
 
 const countMessages = (value, noun) => `${value >= MAX_COUNT ? "At least " : ""}${count(value, noun)}`;
 
+function describeUnreachable({ active, standby, silentSeconds }) {
+  const held = `${children(active)}${standby > 0 ? ` and ${count(standby, "standby")}` : ""}`;
+  return silentSeconds
+    ? `It has not responded for ${duration(silentSeconds * 1000)}, so the state of its ${held} is unknown. Other members take over only once it is removed `
+      + "from the cluster. If that does not happen and it does not recover, end its process."
+    : `It holds ${held}, which other members take over once it is confirmed to be down.`;
+}
+
 /** Return what needs an operator's attention, most serious first. */
 function issues(context) {
-  const { quorum, members, examples, warnings, movesPaused, messages } = context.summary;
+  const { quorum, examples, warnings, movesPaused, messages } = context.summary;
   const states = { ...context.summary.states, FAILING: context.summary.failing };
   return [
     !quorum.held && issue("bad", "quorum", "No quorum", line(`This member runs no children. ${quorum.visible < quorum.required
       ? `It sees ${quorum.visible} of the ${quorum.required} voters that a quorum requires.` : "Too few voters have confirmed its lease in time."}`)),
-    members.filter((member) => member.status === "UNREACHABLE").map((member) => issue("bad", member.id, `${member.name} is unreachable`,
-      line(`It holds ${children(member.active)}${member.standby > 0 ? ` and ${count(member.standby, "standby")}` : ""}, which other members take over once it is confirmed to be down.`),
+    unreachable(context.summary).map((member) => issue("bad", member.id, `${member.name} is unreachable`, line(describeUnreachable(member)),
       showAll(`children of ${member.name}`, { member: member.id }))),
     TROUBLES.filter(([state]) => states[state]).map(([state, tone, adjective, explanation]) =>
       issue(tone, state, `${children(states[state])} ${states[state] === 1 ? "is" : "are"} ${adjective}`,
@@ -67,7 +74,7 @@ function attention(context) {
 }
 
 const tiles = ({ states }) => h("nav", { id: "states", "aria-label": "Children by state" },
-  Object.entries(STATES).map(([state, [label, tone, title]]) =>
+  Object.entries(STATES).filter(([state]) => state !== "UNREACHABLE" || states[state]).map(([state, [label, tone, title]]) =>
     h("a", { key: state, class: `tile ${states[state] ? tone : "plain"}`, "data-state": state, href: href("children", { state, role: "active" }), title },
       h("span", {}, label), h("strong", {}, number(states[state] ?? 0)))));
 
@@ -86,9 +93,9 @@ function memberTable(context) {
   return table([
     ["Member", (member) => [memberLabel(summary, member.id),
       h("small", { title: Object.entries(member.labels).map((label) => label.join("=")).join("\n") }, notes(member))], "lead"],
-    ["Status", (member) => [statePill(member.status), member.unproven && h("small", { class: "unproven" }, member.unproven)]],
+    ["Status", (member) => [memberPill(member), member.unproven && h("small", { class: "unproven" }, member.unproven)]],
     ["Children", load],
-    ["Actions", (member) => ["UP", "UNPROVEN", "CORDONED"].includes(member.status)
+    ["Actions", (member) => ["UP", "STARTING", "UNPROVEN", "CORDONED"].includes(member.status)
       && h("div", { class: "buttons" }, preview(context, member), cordonOrUncordon(context, member), drain(context, member)), "actions"],
   ], summary.members, (member) => member.id);
 }
@@ -110,7 +117,7 @@ export const overview = {
 
   render(context, busiest) {
     const { summary } = context;
-    const connected = summary.members.filter((member) => member.status !== "UNREACHABLE").length;
+    const connected = summary.members.filter((member) => member.status !== "UNREACHABLE" || member.silentSeconds).length;
     return [
       h("div", { class: "title" }, heading("Overview"),
         h("span", { id: "totals", class: "quiet" }, `${children(summary.children)} on ${count(connected, "member")}`), quorumPill(summary)),

@@ -70,7 +70,7 @@ function shape(style, size) {
 /** The key lets a dot keep its element when its child moves, so that a CSS transition animates the move. */
 const dot = (replica, { x, y, size }) => svg("g",
   { key: `${replica.standby && replica.member} ${replica.id}`, class: `place ${replica.member ? color(replica.member) : ""}`, style: `transform: translate(${x}px, ${y}px)` },
-  svg("title", {}, `${replica.id}: ${STATES[replica.state]?.[0] ?? "Unreachable"}${replica.standby ? " (standby)" : ""}`),
+  svg("title", {}, `${replica.id}: ${STATES[replica.state][0]}${replica.standby ? " (standby)" : ""}`),
   shape(kind(replica), size));
 
 function dots(replicas, all) {
@@ -96,4 +96,4 @@ export function ring(summary) {
 
 /** Return the symbol and the name of each kind of dot that the ring shows. */
 export const legend = (summary) => [...new Set(summary.dots.map(kind))].sort().map((style) =>
-  [svg("svg", { viewBox: "-8 -8 16 16", "aria-hidden": true }, shape(style, 6)), style === "troubled" ? "not running" : style]);
+  [svg("svg", { viewBox: "-8 -8 16 16", "aria-hidden": true }, shape(style, 6)), style === "troubled" ? (summary.states.UNREACHABLE ? "not running or unknown" : "not running") : style]);

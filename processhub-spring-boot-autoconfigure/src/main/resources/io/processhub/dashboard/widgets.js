@@ -12,16 +12,23 @@ export const STATES = {
   PAUSED: ["Paused", "info", "Paused, with its state kept"],
   RESTARTING: ["Restarting", "warn", "Waiting to be restarted"],
   PENDING: ["Pending", "warn", "No member holds it"],
+  UNREACHABLE: ["Unknown", "warn", "Its member does not respond"],
   FAILED: ["Parked", "bad", "Failed too often, or is quarantined because it may have crashed a member"],
   STUCK: ["Stuck", "bad", "Was asked to stop, but is still running"],
 };
 
 const OTHER_STATES = {
-  UNREACHABLE: ["Unreachable", "bad", "Not visible to the member that serves this page"],
   ACTIVE: ["Active", "good", "Has an instance on a member"], PASSIVATED: ["Passivated", "plain", "Stored, and activated by the next call"],
-  UP: ["Up", "good"], CORDONED: ["Cordoned", "warn", "Keeps its children, but receives no new ones"], DRAINING: ["Draining", "warn"],
-  UNPROVEN: ["On trial", "plain", "Borrows a few children until it has shown that it works"],
   COMPLETED: ["Completed", "good"], STOPPED: ["Stopped", "plain"], SUCCEEDED: ["Succeeded", "good"], INTERRUPTED: ["Interrupted", "warn"],
+};
+
+const MEMBER_STATUSES = {
+  UP: ["Up", "good"],
+  STARTING: ["Starting", "info", "Receives children once its application is ready"],
+  UNPROVEN: ["On trial", "plain", "Borrows a few children until it has shown that it works"],
+  CORDONED: ["Cordoned", "warn", "Keeps its children, but receives no new ones"],
+  DRAINING: ["Draining", "warn"],
+  UNREACHABLE: ["Unreachable", "bad", "Does not respond to the member that serves this page"],
 };
 
 export const SHOW_VALUES = "management.endpoint.processhub.show-values";
@@ -45,6 +52,8 @@ export const children = (value) => count(value, "child", "children");
 export const pill = (label, tone, title) => h("span", { class: `pill ${tone}`, title }, label);
 
 export const statePill = (state) => pill(...(STATES[state] ?? OTHER_STATES[state] ?? [state, "plain"]));
+
+export const memberPill = ({ status }) => pill(...MEMBER_STATUSES[status]);
 
 /** Like statePill, for the outcome of a child or a run, where `FAILED` does not mean parked. */
 export const outcomePill = (outcome) => (outcome === "FAILED" ? pill("Failed", "bad") : statePill(outcome));
@@ -92,6 +101,11 @@ export const findMember = (summary, id) => summary.members.find((member) => memb
 
 export const memberName = (summary, id) => findMember(summary, id)?.name ?? address(id);
 
+export const memberNames = (summary, ids) => ids.map((id) => memberName(summary, id)).join(", ");
+
+/** Return the members that are silent, or that are lost and still hold children. */
+export const unreachable = (summary) => summary.members.filter(({ status }) => status === "UNREACHABLE");
+
 export const memberLabel = (summary, id) => h("span", { class: "member", title: id },
   h("span", { class: `badge ${color(id)}`, "aria-hidden": true }, letter(id)), h("span", {}, memberName(summary, id)));
 
@@ -116,7 +130,7 @@ export function replicaState(summary, replica) {
 
 export function childState(summary, child) {
   const replica = mainReplica(child);
-  if (["PAUSED", "PASSIVATED"].includes(child.state)) {
+  if (["PAUSED", "PASSIVATED", "UNREACHABLE"].includes(child.state)) {
     return child.state;
   }
   return replica ? replicaState(summary, replica) : "PENDING";

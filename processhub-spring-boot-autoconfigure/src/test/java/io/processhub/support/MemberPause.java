@@ -102,6 +102,11 @@ public final class MemberPause {
             }
 
             @Override
+            public Map<String, Duration> silentNodes() {
+                return cluster.silentNodes();
+            }
+
+            @Override
             public void send(Map<String, List<Message>> mail) {
                 awaitOnLoop();
                 cluster.send(mail);

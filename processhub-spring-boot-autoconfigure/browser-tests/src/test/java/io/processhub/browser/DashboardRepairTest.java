@@ -89,11 +89,9 @@ class DashboardRepairTest {
             hub.send(HubMessage.toEntity(Wallet.class, "ada", Wallet::balance).after(Duration.ofDays(1)));
             page.awaitText("#entity-messages", "Not due yet");
             page.awaitText("#entity-messages", "Next attempt");
+            resolveAnEditConflict(page, hub);
             page.activate("Edit state of ada");
-            hub.entity(Wallet.class, "ada").deposit(1, "meanwhile");
-            page.awaitText("#stored-state", "meanwhile");
-            page.activate("confirm");
-            page.awaitText("dialog[open] [role=alert]", "The state has changed");
+            page.awaitCount("dialog[open]", 1);
             // The next dialog opens before the browser has reported the end of this one.
             page.evaluate("document.querySelector('#cancel').click();"
                     + "document.querySelector('[aria-label=\"Delete ada\"]').click()");
@@ -115,6 +113,31 @@ class DashboardRepairTest {
         assertThat(page.problems()).noneMatch((problem) -> problem.contains("Runtime.exceptionThrown"));
     }
 
+    private static void resolveAnEditConflict(BrowserPage page, ProcessHubTemplate hub) throws IOException {
+        page.activate("Edit state of ada");
+        hub.entity(Wallet.class, "ada").deposit(1, "meanwhile");
+        page.awaitText("#stored-state", "meanwhile");
+        rename(page, "ada", "edited");
+        page.awaitText("dialog[open] [role=alert]", "The state has changed");
+
+        page.activate("Reload the state");
+        page.awaitText("dialog[open] pre", "edited");
+        assertThat(page.evaluate("document.querySelector('#new-state').value").asString()).contains("meanwhile");
+        inspect(page, "edit-conflict");
+        page.activate("Use my text");
+        hub.entity(Wallet.class, "ada").deposit(1, "once more");
+        page.awaitText("#stored-state", "once more");
+        rename(page, "edited", "kept");
+        page.awaitText("dialog[open] [role=alert]", "The state has changed");
+        page.activate("cancel");
+
+        page.activate("Edit state of ada");
+        page.activate("Use my text");
+        page.activate("confirm");
+        page.awaitText("#toast", "Replaced the state of ada");
+        assertThat(hub.entity(Wallet.class, "ada").balance()).isEqualTo(new Balance(1, "kept"));
+    }
+
     private static void previewAndErase(BrowserPage page, Shop shop) throws IOException {
         page.activate("Erase ada");
         page.awaitText("dialog[open]", "1 message and 0 pauses");
@@ -124,8 +147,9 @@ class DashboardRepairTest {
         page.activate("Erase ada");
         page.awaitText("dialog[open]", "This erases 1 entity, 1 message and 0 pauses");
         inspect(page, "erase");
+        shop.hub().send(HubMessage.toEntity(Wallet.class, "ada", Wallet::balance).after(Duration.ofDays(1)));
         page.activate("confirm");
-        page.awaitText("#toast", "Erased 1 entity, 1 message and 0 pauses");
+        page.awaitText("#toast", "Erased 1 entity, 2 messages and 0 pauses");
         page.awaitText("#missing", "neither stored nor active");
     }
 

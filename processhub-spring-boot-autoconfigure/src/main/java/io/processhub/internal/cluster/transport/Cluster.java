@@ -49,6 +49,12 @@ public interface Cluster {
     List<String> unreachedPeers();
 
     /**
+     * Return the nodes from which nothing has arrived for several seconds, and how long
+     * each has been silent. Does not block.
+     */
+    Map<String, Duration> silentNodes();
+
+    /**
      * Send messages to nodes, which may include this one. Returns immediately. Messages
      * may be lost, but those that reach a node arrive in the order in which they were
      * sent.

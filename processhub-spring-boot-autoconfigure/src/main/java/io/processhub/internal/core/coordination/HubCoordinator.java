@@ -379,7 +379,7 @@ public final class HubCoordinator {
                 this.parts.limits.stopPacingMoves(drain.timeout().dividedBy(2));
                 this.parts.migration.awaitSuccessorsFor(drain.timeout().dividedBy(2));
             }
-            case CoordinatorInput.Cordon cordon -> this.handshake.cordon(cordon.on());
+            case CoordinatorInput.Cordon cordon -> this.handshake.cordon(cordon.on(), cordon.starting());
             case CoordinatorInput.Weight weight -> this.handshake.change((self) -> self.withWeight(weight.weight()));
             case CoordinatorInput.PauseMoves pause -> {
                 this.parts.effectiveSettings.pauseMoves(pause.on());

@@ -378,8 +378,15 @@ public sealed interface CoordinatorInput {
     /**
      * A request to cordon or uncordon this member. A cordoned member retains its children
      * but accepts no new ones.
+     *
+     * @param starting whether the cordon only awaits the start of the application
      */
-    record Cordon(boolean on) implements CoordinatorInput {
+    record Cordon(boolean on, boolean starting) implements CoordinatorInput {
+
+        public Cordon(boolean on) {
+            this(on, false);
+        }
+
     }
 
     /**

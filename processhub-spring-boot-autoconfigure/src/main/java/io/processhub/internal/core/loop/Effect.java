@@ -234,8 +234,15 @@ public sealed interface Effect {
      *
      * @param failure a clause that describes why the child was not moved, or {@code null}
      * on success
+     * @param mayStillMove whether the child's member may still execute the order
      */
-    record CompleteMove(long request, @Nullable String failure) implements Effect {
+    record CompleteMove(long request, @Nullable String failure, boolean mayStillMove) implements Effect {
+
+        /** Create the effect for a move whose outcome is certain. */
+        public CompleteMove(long request, @Nullable String failure) {
+            this(request, failure, false);
+        }
+
     }
 
     /**

@@ -100,7 +100,7 @@ public final class MoveRequests {
         Claim claim = (row == null) ? null : row.active().orElse(null);
         String refusal = rejectionReason(call, row, claim);
         if (refusal != null || claim == null) {
-            complete(call.request(), refusal);
+            this.member.outbox().add(new Effect.CompleteMove(call.request(), refusal));
             return;
         }
         this.pending.computeIfAbsent(call.key(), (key) -> new LinkedHashMap<>()).put(call.request(), call);
@@ -392,8 +392,8 @@ public final class MoveRequests {
             .stream()
             .flatMap((it) -> it.values().stream())
             .toList();
-        calls.forEach((call) -> end(call,
-                "the membership changed or a rebalance was requested; the child now moves to its owner"));
+        calls.forEach((call) -> abandon(call,
+                "the membership changed or a rebalance was requested, which normally returns the child to its owner"));
     }
 
     /**
@@ -424,23 +424,31 @@ public final class MoveRequests {
     }
 
     private void expire(CoordinatorInput.Move call) {
-        end(call, "the child has not moved to " + call.target() + " within " + TIMEOUT.toSeconds()
-                + " s; see the MigrationDeferred events and the log of its current member for the cause");
+        abandon(call, "the child has not moved to " + call.target() + " within " + TIMEOUT.toSeconds()
+                + " s. Check that both members respond, and see the MigrationDeferred events and the log of its current member");
+    }
+
+    /**
+     * Stop waiting for a move. Its order cannot be withdrawn: the child's member may be
+     * executing it, or may receive it late.
+     */
+    private void abandon(CoordinatorInput.Move call, String reason) {
+        deliver(call, new Effect.CompleteMove(call.request(), reason, true));
     }
 
     private void end(CoordinatorInput.Move call, @Nullable String failure) {
+        deliver(call, new Effect.CompleteMove(call.request(), failure));
+    }
+
+    private void deliver(CoordinatorInput.Move call, Effect.CompleteMove result) {
         Map<Long, CoordinatorInput.Move> calls = this.pending.getOrDefault(call.key(), Map.of());
         if (calls.containsKey(call.request())) {
             calls.remove(call.request());
-            complete(call.request(), failure);
+            this.member.outbox().add(result);
         }
         if (calls.isEmpty()) {
             this.pending.remove(call.key());
         }
-    }
-
-    private void complete(long request, @Nullable String failure) {
-        this.member.outbox().add(new Effect.CompleteMove(request, failure));
     }
 
 }

@@ -17,6 +17,7 @@ import io.processhub.internal.Succession;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.membership.LocalMember;
 import io.processhub.internal.core.membership.MembershipView;
+import io.processhub.internal.core.membership.StartingMembers;
 import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.core.protocol.RegistryCommand;
 import io.processhub.internal.core.protocol.VoterSet;
@@ -231,15 +232,16 @@ public final class MembershipHandshake {
      * Cordon or uncordon this member. When it becomes {@code UP}, also determine which
      * member it replaces in a rolling upgrade (see {@link Succession}).
      */
-    public void cordon(boolean on) {
-        List<Member> members = this.member.membership().members();
+    public void cordon(boolean on, boolean starting) {
+        change((self) -> StartingMembers.marked(cordoned(self, on), starting));
+    }
+
+    private Member cordoned(Member self, boolean on) {
         if (on || this.unproven) {
-            change((self) -> self.withStatus(on ? Member.Status.CORDONED : Member.Status.UNPROVEN));
+            return self.withStatus(on ? Member.Status.CORDONED : Member.Status.UNPROVEN);
         }
-        else {
-            change((self) -> self.isUp() ? self
-                    : self.withStatus(Member.Status.UP).withPlace(Succession.firstPlaceOf(self, members)));
-        }
+        return self.isUp() ? self : self.withStatus(Member.Status.UP)
+            .withPlace(Succession.firstPlaceOf(self, this.member.membership().members()));
     }
 
     /**
@@ -250,7 +252,7 @@ public final class MembershipHandshake {
         Member self = this.member.membership().self();
         this.unproven = unproven;
         if (unproven ? self.isUp() : self.isUnproven()) {
-            cordon(false);
+            cordon(false, false);
         }
         ProbationStatus probation = this.member.membership().probations().get(self.id());
         if (!Objects.equals(probation, this.announcedProbation)) {

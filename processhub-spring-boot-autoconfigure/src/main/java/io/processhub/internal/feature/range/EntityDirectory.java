@@ -108,35 +108,48 @@ public final class EntityDirectory {
     }
 
     /**
-     * Return the first entities on some members, ordered by ID. This method blocks, and
-     * leaves out a member that does not respond.
+     * Some entities, ordered by ID.
+     *
+     * @param unresponsive the members whose entities are missing
      */
-    public List<ChildRecord> list(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
+    public record Listing(List<ChildRecord> records, Set<MemberId> unresponsive) {
+
+    }
+
+    /** Return the first entities on some members. This method blocks. */
+    public Listing list(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
         return collect(members, filter, false);
     }
 
     /** List the entities on all members, and fail if one does not respond. */
     public List<ChildRecord> listAll(EntityMessage.EntityFilter filter) {
-        return collect((_) -> true, filter, true);
+        return collect((_) -> true, filter, true).records();
     }
 
-    private List<ChildRecord> collect(Predicate<MemberId> members, EntityMessage.EntityFilter filter, boolean strict) {
-        Set<MemberId> holders = this.records.after(EntityRanges.PREFIX)
+    /** Return the members that hold ranges. */
+    public Set<MemberId> holders() {
+        return this.records.after(EntityRanges.PREFIX)
             .takeWhile((row) -> EntityRanges.isRange(row.key()))
             .flatMap((row) -> row.claims().stream())
             .map(Claim::member)
-            .filter(members)
             .collect(Collectors.toSet());
-        List<CompletableFuture<List<ChildRecord>>> lists = holders.stream()
-            .map((member) -> list(member, filter, new ArrayList<>()))
-            .map((list) -> strict ? list : list.exceptionally((_) -> List.of()))
-            .toList();
+    }
+
+    private Listing collect(Predicate<MemberId> members, EntityMessage.EntityFilter filter, boolean strict) {
+        Set<MemberId> unresponsive = ConcurrentHashMap.newKeySet();
+        List<CompletableFuture<List<ChildRecord>>> lists = holders().stream().filter(members).map((member) -> {
+            CompletableFuture<List<ChildRecord>> list = list(member, filter, new ArrayList<>());
+            return strict ? list : list.exceptionally((_) -> {
+                unresponsive.add(member);
+                return List.of();
+            });
+        }).toList();
         // An entity that moves meanwhile is reported twice.
         Map<ChildKey, ChildRecord> found = new TreeMap<>();
         lists.forEach((list) -> list.join()
             .forEach((row) -> found.merge(row.key(), row,
                     BinaryOperator.maxBy(Comparator.comparingLong(ChildRecord::epoch)))));
-        return found.values().stream().limit(Math.max(0, filter.limit())).toList();
+        return new Listing(found.values().stream().limit(Math.max(0, filter.limit())).toList(), unresponsive);
     }
 
     private CompletableFuture<List<ChildRecord>> list(MemberId member, EntityMessage.EntityFilter filter,

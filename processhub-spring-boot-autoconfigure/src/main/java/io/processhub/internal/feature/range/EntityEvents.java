@@ -132,6 +132,11 @@ public final class EntityEvents {
         }
     }
 
+    /** Publish a requested move of an entity that its range does not remember. */
+    void moved(EntityMessage.EntityMove move) {
+        broadcast(this.moveSubscribers, new EntityMessage.EntityChanges(List.of(), List.of(move)));
+    }
+
     synchronized void receive(EntityMessage.EntityChanges changes) {
         changes.moves()
             .forEach((move) -> move.keys()

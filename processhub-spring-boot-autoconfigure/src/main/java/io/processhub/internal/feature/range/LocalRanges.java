@@ -16,12 +16,15 @@ import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
+import io.processhub.Claim;
 import io.processhub.Member;
+import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.internal.core.key.EntityKeys;
 import io.processhub.internal.core.key.EntityRanges;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.loop.Effect;
+import io.processhub.internal.core.protocol.EntityMessage;
 import io.processhub.internal.execution.child.ChildHost;
 import io.processhub.internal.execution.child.ChildThreads;
 import io.processhub.internal.execution.entity.Reactivation;
@@ -73,6 +76,19 @@ public final class LocalRanges {
             case Effect.Limit limit -> with(limit.key(), (range) -> range.limit(limit));
             default -> false;
         };
+    }
+
+    /**
+     * Publish that an active entity has moved on request. The range's new holder does so
+     * only for an entity that works without being called.
+     */
+    public void publishMove(ChildKey entity, MemberId from, MemberId to) {
+        Claim range = rules().view().claimOf(EntityRanges.of(entity), to);
+        if (range != null && !this.environment.threads().host().types().worksUncalled(EntityKeys.type(entity))) {
+            this.environment.events()
+                .moved(new EntityMessage.EntityMove(List.of(entity), from, to, range.epoch() + 1,
+                        ProcessHubEvent.MoveReason.PLAN));
+        }
     }
 
     public RangeRules rules() {

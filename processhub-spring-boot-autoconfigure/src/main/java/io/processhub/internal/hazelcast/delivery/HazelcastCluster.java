@@ -28,6 +28,7 @@ import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.bridge.Receipts;
 import io.processhub.internal.hazelcast.recovery.ClusterRecovery;
+import io.processhub.internal.hazelcast.recovery.SilentNodes;
 import io.processhub.internal.hazelcast.wire.ProtocolNumber;
 import io.processhub.internal.support.logging.EscapingLogger;
 import io.processhub.internal.support.startup.HubStartException;
@@ -61,6 +62,8 @@ public final class HazelcastCluster implements Cluster {
     private final Map<String, DeliveryQueues> queues = new ConcurrentHashMap<>();
 
     private volatile @Nullable ClusterWatch watch;
+
+    private volatile @Nullable SilentNodes silentNodes;
 
     /**
      * Create the cluster for a hub.
@@ -106,6 +109,7 @@ public final class HazelcastCluster implements Cluster {
         }
         ClusterWatch opened = new ClusterWatch(this.hazelcast, listener, this.queues.keySet()::retainAll);
         this.watch = opened;
+        this.silentNodes = SilentNodes.of(this.hazelcast);
         opened.open();
     }
 
@@ -114,6 +118,7 @@ public final class HazelcastCluster implements Cluster {
         ClusterWatch opened = this.watch;
         if (opened != null) {
             this.watch = null;
+            this.silentNodes = null;
             try {
                 opened.close();
                 prefer(MergePreference.NONE);
@@ -164,6 +169,12 @@ public final class HazelcastCluster implements Cluster {
             log.debug("No peers to report: the Hazelcast instance has shut down.", ex);
         }
         return List.of();
+    }
+
+    @Override
+    public Map<String, Duration> silentNodes() {
+        SilentNodes silent = this.silentNodes;
+        return (silent != null) ? silent.find() : Map.of();
     }
 
     /** Return whether another node responds within a second that it runs this hub. */

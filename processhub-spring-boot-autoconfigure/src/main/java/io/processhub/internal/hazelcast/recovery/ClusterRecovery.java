@@ -103,6 +103,7 @@ public final class ClusterRecovery {
     public void start(HazelcastInstance hazelcast) {
         MemberNode node = MemberNode.of(hazelcast);
         Contacts contacts = new Contacts(node);
+        SilentNodes.register(hazelcast, contacts);
         LinkRepair links = new LinkRepair(node, contacts, this.heartbeatInterval);
         Runnable removals = isCallOnly(hazelcast.getCluster().getLocalMember())
                 ? new CallOnlyDeference(node, contacts, this.heartbeatInterval)

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long each other member has been silent or disconnected. Pauses of this
- * member do not count. Used by one thread.
+ * member do not count. Updated by one thread, and read by any.
  */
 final class Contacts {
 
@@ -24,7 +24,7 @@ final class Contacts {
 
     private final MemberNode node;
 
-    private Map<Member, Contact> contacts = Map.of();
+    private volatile Map<Member, Contact> contacts = Map.of();
 
     private final RunningClock clock = new RunningClock(Duration.ofMillis(250));
 
@@ -70,6 +70,12 @@ final class Contacts {
 
     Set<Member> members() {
         return this.contacts.keySet();
+    }
+
+    /** Return how long nothing has arrived from a member. */
+    Duration silenceOf(Member member) {
+        Contact contact = this.contacts.get(member);
+        return Duration.ofNanos((contact != null) ? contact.silent() : 0);
     }
 
     boolean isSilentFor(Member member, Duration time) {

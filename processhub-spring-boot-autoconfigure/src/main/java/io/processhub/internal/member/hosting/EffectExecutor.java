@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 
@@ -214,8 +213,7 @@ public final class EffectExecutor {
             case Effect.CompleteStop stop -> this.checkpointCleaner.fence(stop.result())
                 .thenAccept((result) -> this.requests.stops().complete(stop.request(), result));
             case Effect.CompleteUpdate update -> this.requests.updates().complete(update.request(), update.result());
-            case Effect.CompleteMove move ->
-                this.requests.moves().complete(move.request(), Optional.ofNullable(move.failure()));
+            case Effect.CompleteMove move -> this.requests.moves().complete(move.request(), move);
             case Effect.RecordExit exit -> this.threads.journal().record(exit);
             case Effect.LogInfo note -> log.info("Hub {}: {}", this.hubId, note.what());
             case Effect.RemoveNode remove -> this.cluster.remove(remove.node());

@@ -1,5 +1,7 @@
 package io.processhub.internal.member.hub;
 
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,7 +120,7 @@ public final class HubInspector {
 
     /** Query the members for the runs of children. This method blocks. */
     public Map<MemberId, List<ChildHistory>> histories(List<ChildKey> keys, int maxFailures) {
-        List<Member> queried = (run().gate().isOpen() && !keys.isEmpty()) ? run().view().members() : List.of();
+        List<Member> queried = (run().gate().isOpen() && !keys.isEmpty()) ? respondingMembers() : List.of();
         return run().childRuntime().entityRequests().directory().histories(queried, keys, maxFailures);
     }
 
@@ -163,6 +165,28 @@ public final class HubInspector {
     public Optional<Boolean> isQuorumAfterLeave(int remaining) {
         return (run().view() instanceof CoordinatorView worker)
                 ? Optional.of(worker.coordinator().isQuorumAfterLeave(remaining)) : Optional.empty();
+    }
+
+    /**
+     * Return the members that are still in the hub although nothing has arrived from them
+     * for several seconds, oldest first, and how long each has been silent.
+     */
+    public Map<MemberId, Duration> silentMembers() {
+        Map<String, Duration> nodes = this.cluster.silentNodes();
+        Map<MemberId, Duration> silent = new LinkedHashMap<>();
+        run().view().members().forEach((member) -> silent.compute(member.id(), (_, _) -> nodes.get(member.node())));
+        return silent;
+    }
+
+    /** Return the members that are not {@linkplain #silentMembers() silent}. */
+    public List<Member> respondingMembers() {
+        Map<String, Duration> silent = this.cluster.silentNodes();
+        return run().view().members().stream().filter((member) -> !silent.containsKey(member.node())).toList();
+    }
+
+    /** Return the only member that can know whether an entity is active. */
+    public MemberId holderOf(ChildKey entity) {
+        return run().member().locator().rangeHolder(entity);
     }
 
     /** Return the configured peers if this member has reached none of them. */

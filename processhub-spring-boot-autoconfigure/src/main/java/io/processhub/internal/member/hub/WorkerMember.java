@@ -91,7 +91,7 @@ final class WorkerMember implements Participation {
     public void start(@Nullable MemberId before, boolean waits) throws InterruptedException {
         if (waits) {
             this.awaitingApplication.set(true);
-            this.coordination.post(new CoordinatorInput.Cordon(true));
+            this.coordination.post(new CoordinatorInput.Cordon(true, true));
         }
         this.coordination.post(new CoordinatorInput.CrashedPredecessors(this.coordination.voterFile().register()));
         this.member.gate().open();

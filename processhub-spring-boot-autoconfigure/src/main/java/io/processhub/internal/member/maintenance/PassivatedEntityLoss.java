@@ -171,6 +171,7 @@ public final class PassivatedEntityLoss implements DueWork.Source {
                 .forEach((type) -> this.registry
                     .listInRanges((_) -> true,
                             new EntityMessage.EntityFilter("", EntityKeys.prefixOf(type), "", SAMPLE_SIZE))
+                    .records()
                     .forEach(add));
         }
     }

@@ -16,12 +16,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
+import io.processhub.ChildCallException;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
+import io.processhub.ChildMoveException;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.MemberId;
-import io.processhub.ProcessHubException;
 import io.processhub.StopResult;
 import io.processhub.internal.core.key.EntityKeys;
 import io.processhub.internal.core.key.EntityRanges;
@@ -130,12 +131,7 @@ public final class EntityRequests {
 
     /** Send a request whose result decides a change, and so must not be guessed. */
     private CompletableFuture<Optional<ChildRecord>> manage(EntityMessage.Action action, ChildKey entity) {
-        return Objects.requireNonNull(manage(action, List.of(entity), EntityDirectory.CHANGE_TIMEOUT).get(entity))
-            .exceptionally((failure) -> {
-                throw new ProcessHubException("Member " + this.locator.rangeHolder(entity) + " did not respond within "
-                        + EntityDirectory.CHANGE_TIMEOUT.toSeconds() + " s to the request for entity '" + entity + "'",
-                        failure);
-            });
+        return Objects.requireNonNull(manage(action, List.of(entity), EntityDirectory.CHANGE_TIMEOUT).get(entity));
     }
 
     public CompletableFuture<StopResult> stop(List<ChildKey> keys) {
@@ -187,7 +183,11 @@ public final class EntityRequests {
             return manage(EntityMessage.Action.RESTART, entity).join();
         }
         catch (CompletionException ex) {
-            throw (ex.getCause() instanceof ProcessHubException cause) ? cause : ex;
+            throw new ChildCallException(entity, ChildCallException.Reason.TIMED_OUT,
+                    "Member " + this.locator.rangeHolder(entity) + " did not confirm the restart of entity '" + entity
+                            + "' within " + EntityDirectory.CHANGE_TIMEOUT.toSeconds()
+                            + " s. It may still take effect.",
+                    null, false, false);
         }
     }
 
@@ -201,8 +201,12 @@ public final class EntityRequests {
         if (!EntityKeys.isEntity(key)) {
             return this.requests.move(key, key, target);
         }
-        return manage(EntityMessage.Action.FIND, key)
+        MemberId from = this.locator.rangeHolder(key);
+        return manage(EntityMessage.Action.FIND, key).exceptionally((_) -> {
+            throw new ChildMoveException(key, "its member " + from + " does not respond");
+        })
             .thenCompose((entity) -> this.requests.move(key, entity.isPresent() ? EntityRanges.of(key) : key, target))
+            .thenRun(() -> this.ranges.publishMove(key, from, target))
             .thenCompose((_) -> CompletableFuture.supplyAsync(() -> this.ranges.hasEnded(key), THREADS)
                 .orTimeout(ChildClient.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 // The range's new holder activates the entities on its list anyway.

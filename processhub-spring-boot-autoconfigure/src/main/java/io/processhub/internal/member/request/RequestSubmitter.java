@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -28,6 +27,7 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.internal.core.loop.CoordinatorInput;
+import io.processhub.internal.core.loop.Effect;
 import io.processhub.internal.core.metadata.Ending;
 import io.processhub.internal.core.metadata.ReservedMetadata;
 import io.processhub.internal.core.protocol.DurableRecords;
@@ -76,8 +76,7 @@ public final class RequestSubmitter {
 
     private final PendingFutures<UpdateResult> updates;
 
-    /** The pending moves, whose result is the reason for a failure, if any. */
-    private final PendingFutures<Optional<String>> moves;
+    private final PendingFutures<Effect.CompleteMove> moves;
 
     /**
      * Create an instance without pending requests.
@@ -113,7 +112,7 @@ public final class RequestSubmitter {
         return this.updates;
     }
 
-    public PendingFutures<Optional<String>> moves() {
+    public PendingFutures<Effect.CompleteMove> moves() {
         return this.moves;
     }
 
@@ -305,10 +304,12 @@ public final class RequestSubmitter {
 
     /** Move a child by moving a record, which is its own or that of its range. */
     CompletableFuture<Void> move(ChildKey key, ChildKey record, MemberId target) {
-        return post(this.moves, (number) -> new CoordinatorInput.Move(number, record, target))
-            .thenAccept((failure) -> failure.ifPresent((reason) -> {
-                throw new ChildMoveException(key, reason);
-            }));
+        return post(this.moves, (number) -> new CoordinatorInput.Move(number, record, target)).thenAccept((result) -> {
+            String failure = result.failure();
+            if (failure != null) {
+                throw new ChildMoveException(key, failure, result.mayStillMove());
+            }
+        });
     }
 
     /** Restart all replicas of a child. */

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -109,8 +110,13 @@ public final class StatusOverlayRegistry implements Hub.Registry {
         return this.entities.directory().counts().statuses().stream().flatMap((status) -> status.stuck().stream());
     }
 
+    /** Return the members that can have active entities, without network access. */
+    public Set<MemberId> rangeHolders() {
+        return this.entities.directory().holders();
+    }
+
     /** Return the first entities within the ranges of some members. */
-    public List<ChildRecord> listInRanges(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
+    public EntityDirectory.Listing listInRanges(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
         // A stopped hub would not receive the responses of other members.
         return this.entities.directory()
             .list(this.entities.locator().gate().isListening() ? members : members.and(this.self::equals), filter);
@@ -122,7 +128,8 @@ public final class StatusOverlayRegistry implements Hub.Registry {
             .filter((row) -> !row.isRemoved() && (member == null || row.claimOf(member) != null))
             .limit(Math.max(0, limit));
         List<ChildRecord> active = listInRanges((holder) -> member == null || member.equals(holder),
-                new EntityMessage.EntityFilter(after, "", "", limit));
+                new EntityMessage.EntityFilter(after, "", "", limit))
+            .records();
         return Stream.concat(records, active.stream())
             .sorted(Comparator.comparing(ChildRecord::key))
             .limit(Math.max(0, limit))
@@ -145,7 +152,8 @@ public final class StatusOverlayRegistry implements Hub.Registry {
         String after = "";
         List<ChildRecord> page;
         do {
-            page = listInRanges((_) -> true, new EntityMessage.EntityFilter(after, "", "", EntityDirectory.PAGE.get()));
+            page = listInRanges((_) -> true, new EntityMessage.EntityFilter(after, "", "", EntityDirectory.PAGE.get()))
+                .records();
             page.forEach(consumer);
             after = page.isEmpty() ? after : page.getLast().key().value();
         }
@@ -186,7 +194,15 @@ public final class StatusOverlayRegistry implements Hub.Registry {
             return;
         }
         own.forEachRecord((row) -> counter.accept(row, 1));
-        for (EntityMessage.EntityStatus status : own.entities.directory().counts().statuses()) {
+        own.countInRanges((_) -> true, counter);
+    }
+
+    /** Like {@link #count}, for the entities that some members have last reported. */
+    public void countInRanges(Predicate<MemberId> members, ObjIntConsumer<ChildRecord> counter) {
+        for (EntityMessage.EntityStatus status : this.entities.directory().counts().statuses()) {
+            if (!members.test(status.member())) {
+                continue;
+            }
             status.stuck().forEach((row) -> counter.accept(row, 1));
             Claim claim = new Claim(status.member(), 1, Role.ACTIVE, Claim.State.RUNNING, 1, null);
             status.active()

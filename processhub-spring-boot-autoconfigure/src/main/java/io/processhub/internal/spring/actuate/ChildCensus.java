@@ -10,14 +10,15 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
-import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
-import io.processhub.internal.Hub;
+import io.processhub.internal.core.protocol.EntityMessage;
 import io.processhub.internal.core.restart.FailingReplicas;
+import io.processhub.internal.member.hub.LocalHub;
 import io.processhub.internal.member.request.StatusOverlayRegistry;
 import org.jspecify.annotations.Nullable;
 
@@ -67,16 +68,22 @@ public final class ChildCensus {
     public record Dot(String id, @Nullable String member, boolean standby, String state) {
     }
 
-    private ChildCensus(List<Member> members, SanitizedValues values) {
+    private ChildCensus(ChildStates names, SanitizedValues values) {
         this.values = values;
-        this.names = ChildStates.seenAmong(members);
+        this.names = names;
     }
 
-    static ChildCensus of(Hub.Registry registry, List<Member> members, SanitizedValues values) {
-        ChildCensus census = new ChildCensus(members, values);
+    static ChildCensus of(LocalHub hub, SanitizedValues values) {
+        StatusOverlayRegistry registry = hub.registry();
+        ChildCensus census = new ChildCensus(ChildStates.seenBy(hub), values);
         // Only the dots need the IDs of entities, which their members have to send.
         if (registry.size() <= MAX_DOTS) {
-            registry.forEach((row) -> census.add(row, 1));
+            registry.forEachRecord((row) -> census.add(row, 1));
+            ActiveEntities entities = new ActiveEntities(hub);
+            entities.list((_) -> true, new EntityMessage.EntityFilter("", "", "", Integer.MAX_VALUE))
+                .forEach((row) -> census.add(row, 1));
+            registry.countInRanges(entities::lacks,
+                    (row, count) -> IntStream.range(0, count).forEach((_) -> census.add(row, 1)));
         }
         else {
             census.drawn = false;

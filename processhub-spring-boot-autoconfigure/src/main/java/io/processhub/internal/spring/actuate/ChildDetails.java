@@ -3,6 +3,7 @@ package io.processhub.internal.spring.actuate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The endpoint's detailed description of one child.
  *
  * @param state see {@link ChildStates}; {@code PASSIVATED} for an entity that is only
- * stored
+ * stored, and {@code UNREACHABLE} for any entity whose member does not respond
  * @param args the arguments, with sensitive values masked
  * @param metadata the metadata, with sensitive values masked
  * @param restart the child's own restart policy, or {@code null} if it uses the hub's
@@ -48,18 +49,26 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
      * Describe a child or a passivated entity, or reject the request if there is none.
      */
     public static ChildDetails find(OperatedHub hub, ChildKey key, SanitizedValues values) {
-        return ChildPage.find(hub, key).map((row) -> of(hub, row, values)).orElseGet(() -> passivated(hub, key));
+        ActiveEntities entities = new ActiveEntities(hub.hub());
+        Optional<ChildRecord> found = ChildPage.find(hub, key, entities);
+        if (hub.hub().isAlive() && !entities.isComplete()) {
+            return withoutInstance(key, Query.UNREACHABLE, entities.describeUnknown(key));
+        }
+        return found.map((row) -> of(hub, row, values)).orElseGet(() -> passivated(hub, key));
     }
 
     private static ChildDetails passivated(OperatedHub hub, ChildKey key) {
         if (!hub.hub().isAlive() || hub.storedEntity(key) == null) {
             throw EndedChild.notFound(hub, key);
         }
+        return withoutInstance(key, "PASSIVATED",
+                "The entity is passivated. The next call, message or alarm activates it.");
+    }
+
+    private static ChildDetails withoutInstance(ChildKey key, String state, String why) {
         ChildSpec spec = EntityKeys.spec(key);
-        return new ChildDetails(key.value(), spec.type(), "PASSIVATED", null, List.of(), Map.of(),
-                restart(spec.restart()), spec.shutdown().toString(), 0, List.of(), List.of(),
-                "The entity is passivated. The next call, message or alarm activates it.", List.of(), List.of(), null,
-                false);
+        return new ChildDetails(key.value(), spec.type(), state, null, List.of(), Map.of(), restart(spec.restart()),
+                spec.shutdown().toString(), 0, List.of(), List.of(), why, List.of(), List.of(), null, false);
     }
 
     private static ChildDetails of(OperatedHub hub, ChildRecord row, SanitizedValues values) {
@@ -69,7 +78,7 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
         ChildHistories histories = new ChildHistories(hub, List.of(row), ChildHistory.MAX_FAILURES, values);
         String source = spec.metadata().get(ChildSource.METADATA);
         boolean configured = Ending.CONFIGURATION.equals(source);
-        return new ChildDetails(row.key().value(), spec.type(), ChildStates.seenAmong(hub.hub().members()).of(row),
+        return new ChildDetails(row.key().value(), spec.type(), ChildStates.seenBy(hub.hub()).of(row),
                 values.args(spec.args()), spec.tags(), values.metadata(spec.metadata()), restart(spec.restart()),
                 spec.shutdown().toString(), row.epoch(), histories.replicas(row),
                 owners.stream().map(MemberId::value).toList(), whereabouts.why(row, owners, values),

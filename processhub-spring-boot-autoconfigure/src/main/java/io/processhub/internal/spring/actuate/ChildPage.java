@@ -26,8 +26,10 @@ import org.jspecify.annotations.Nullable;
  * @param children the children on this page
  * @param next the value of {@code after} for the next page, or {@code null} on the last
  * page
+ * @param unresponsive the members whose active entities are missing, because they have
+ * not responded
  */
-public record ChildPage(List<Row> children, @Nullable String next) {
+public record ChildPage(List<Row> children, @Nullable String next, List<String> unresponsive) {
 
     /**
      * A summary of one child.
@@ -56,23 +58,38 @@ public record ChildPage(List<Row> children, @Nullable String next) {
     /** Return the page of children that match the query. */
     public static ChildPage of(OperatedHub hub, Query query, SanitizedValues values) {
         int limit = query.pageSize();
-        ChildStates states = ChildStates.seenAmong(hub.hub().members());
-        List<ChildRecord> found = find(hub, query, states);
+        ChildStates states = ChildStates.seenBy(hub.hub());
+        ActiveEntities entities = new ActiveEntities(hub.hub());
+        List<ChildRecord> found = find(hub, query, states, entities);
         if (found.isEmpty() && query.member() != null && isUnknown(query.member(), hub)) {
             throw Query.unknownMember("member", query.member(), hub.hub().members());
         }
         List<ChildRecord> shown = found.stream().limit(limit).toList();
         ChildHistories histories = new ChildHistories(hub, shown, 1, values);
         List<Row> rows = shown.stream().map((row) -> Row.of(row, states.of(row), histories)).toList();
-        return new ChildPage(rows, (found.size() > limit) ? rows.getLast().id() : null);
+        return new ChildPage(rows, (found.size() > limit) ? rows.getLast().id() : null, entities.unresponsive());
     }
 
     /**
      * Find the registry record of a child. A child that has been stopped is still found
      * if it is stuck, that is, if it keeps running after its grace period.
+     * @throws RejectedRequestException if it is unknown whether an entity is active
      */
     public static Optional<ChildRecord> find(OperatedHub hub, ChildKey key) {
-        return Optional.ofNullable(hub.hub().registry().row(key)).filter((row) -> !row.isRemoved() || isStuck(row));
+        ActiveEntities entities = new ActiveEntities(hub.hub());
+        Optional<ChildRecord> found = find(hub, key, entities);
+        entities.requireComplete(key);
+        return found;
+    }
+
+    /** Like {@link #find}, but do not find a child that has been stopped. */
+    static Optional<ChildRecord> findLive(OperatedHub hub, ChildKey key) {
+        return find(hub, key).filter((row) -> !row.isRemoved());
+    }
+
+    static Optional<ChildRecord> find(OperatedHub hub, ChildKey key, ActiveEntities entities) {
+        return (EntityKeys.isEntity(key) ? entities.find(key) : Optional.ofNullable(hub.hub().registry().row(key)))
+            .filter((row) -> !row.isRemoved() || isStuck(row));
     }
 
     private static boolean isStuck(ChildRecord row) {
@@ -83,7 +100,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
         return hub.hub().members().stream().noneMatch((member) -> Query.isNamed(given, member.id()));
     }
 
-    private static List<ChildRecord> find(OperatedHub hub, Query query, ChildStates states) {
+    private static List<ChildRecord> find(OperatedHub hub, Query query, ChildStates states, ActiveEntities entities) {
         String state = query.stateFilter();
         Role role = query.roleFilter();
         String after = query.afterOrFirst();
@@ -96,18 +113,18 @@ public record ChildPage(List<Row> children, @Nullable String next) {
         Stream<ChildRecord> records = registry.recordsAfter(after, query.tag())
             .filter(matches)
             .limit(query.pageSize() + 1);
-        return Stream.concat(records, entities(registry, query).filter(matches))
+        return Stream.concat(records, entities(registry, query, entities).filter(matches))
             .sorted(Comparator.comparing(ChildRecord::key))
             .toList();
     }
 
     /** Return the entities within ranges that may be on the page. They have no tags. */
-    private static Stream<ChildRecord> entities(StatusOverlayRegistry registry, Query query) {
+    private static Stream<ChildRecord> entities(StatusOverlayRegistry registry, Query query, ActiveEntities entities) {
         if (query.tag() != null) {
             return Stream.empty();
         }
         String state = query.stateFilter();
-        if (state != null && !state.equals(Claim.State.RUNNING.name())) {
+        if (state != null && !state.equals(Claim.State.RUNNING.name()) && !state.equals(Query.UNREACHABLE)) {
             return registry.stuckInRanges();
         }
         // A filter on the state may still drop the few entities that are stuck.
@@ -115,8 +132,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
         EntityMessage.EntityFilter filter = new EntityMessage.EntityFilter(query.afterOrFirst(),
                 (query.type() != null) ? EntityKeys.prefixOf(query.type()) : "",
                 Objects.toString(query.search(), "").toLowerCase(Locale.ROOT), limit);
-        return registry
-            .listInRanges((member) -> query.member() == null || Query.isNamed(query.member(), member), filter)
+        return entities.list((member) -> query.member() == null || Query.isNamed(query.member(), member), filter)
             .stream();
     }
 

@@ -8,17 +8,19 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.internal.member.hub.LocalHub;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Names the states of children for operators.
  *
- * @param visible the members that this one can reach
+ * @param visible the members that are in the hub, and are not silent
  */
 record ChildStates(Set<MemberId> visible) {
 
-    static ChildStates seenAmong(List<Member> members) {
-        return new ChildStates(members.stream().map(Member::id).collect(Collectors.toSet()));
+    static ChildStates seenBy(LocalHub hub) {
+        return new ChildStates(
+                hub.inspector().respondingMembers().stream().map(Member::id).collect(Collectors.toSet()));
     }
 
     /**

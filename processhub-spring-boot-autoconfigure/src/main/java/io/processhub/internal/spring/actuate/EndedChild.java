@@ -35,7 +35,7 @@ public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @N
         return HubActions.await(hub.hub().ended(key))
             .map((ending) -> of(ending).sanitize(values))
             .orElseThrow(() -> RejectedRequestException
-                .notFound((hub.hub().registry().find(key).isPresent() || hub.storedEntity(key) != null)
+                .notFound((hub.storedEntity(key) != null || ChildPage.findLive(hub, key).isPresent())
                         ? "child '" + key + "' has not ended"
                         : "no child '" + key + "' is known to have ended; endings are retained for ten minutes"));
     }

@@ -24,6 +24,8 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 /**
  * The endpoint's description of an entity. Creating it does not activate the entity.
  *
+ * @param active whether it has an instance, or {@code null} if its member does not
+ * respond
  * @param version the version of the stored state, or {@code null} if there is no JSON
  * state
  * @param unreadable why this member cannot read the state, or {@code null} if it can
@@ -32,9 +34,10 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * @param revision identifies the state for a replacement. It is a hash, so only users who
  * may see the whole state get it.
  */
-public record EntityView(String type, String id, boolean active, @Nullable Integer version, @Nullable Instant alarm,
-        @Nullable Instant writtenAt, @Nullable String lastError, @Nullable String unreadable, int bytes,
-        StateView.Status status, @Nullable String json, @Nullable String revision) implements OperationResponseBody {
+public record EntityView(String type, String id, @Nullable Boolean active, @Nullable Integer version,
+        @Nullable Instant alarm, @Nullable Instant writtenAt, @Nullable String lastError, @Nullable String unreadable,
+        int bytes, StateView.Status status, @Nullable String json,
+        @Nullable String revision) implements OperationResponseBody {
 
     /**
      * Some entities, and the value of {@code after} for the next page if there is one.
@@ -47,18 +50,15 @@ public record EntityView(String type, String id, boolean active, @Nullable Integ
             .states()
             .list(requireType(hub, query.type()), Objects.toString(query.prefix(), ""), query.after(),
                     query.pageSize());
-        Map<ChildKey, Optional<ChildRecord>> active = hub.hub()
-            .registry()
-            .findEntities(page.entities().stream().map(EntityCatalog.Listed::key).toList());
-        return new Page(page.entities()
-            .stream()
-            .map((entity) -> of(hub, entity, active.getOrDefault(entity.key(), Optional.empty()), values, false))
-            .toList(), page.next());
+        Map<ChildKey, Optional<ChildRecord>> active = new ActiveEntities(hub.hub())
+            .find(page.entities().stream().map(EntityCatalog.Listed::key).toList());
+        return new Page(page.entities().stream().map((entity) -> of(hub, entity, active, values, false)).toList(),
+                page.next());
     }
 
     public static EntityView find(OperatedHub hub, Query query, SanitizedValues values) {
         EntityCatalog.Listed entity = require(hub, query.type(), query.id());
-        return of(hub, entity, hub.hub().registry().find(entity.key()), values, true);
+        return of(hub, entity, new ActiveEntities(hub.hub()).find(List.of(entity.key())), values, true);
     }
 
     /** Return an entity that is stored or active, or reject the request. */
@@ -66,7 +66,7 @@ public record EntityView(String type, String id, boolean active, @Nullable Integ
         String given = Query.required("id", id, "the ID of an entity");
         ChildKey key = EntityKeys.of(requireType(hub, type), given);
         EntityCatalog.Listed stored = hub.storedEntity(key);
-        if (stored == null && hub.hub().registry().find(key).isEmpty()) {
+        if (stored == null && ChildPage.findLive(hub, key).isEmpty()) {
             throw RejectedRequestException
                 .notFound("entity '" + id + "' of type '" + type + "' is neither stored nor active");
         }
@@ -82,13 +82,13 @@ public record EntityView(String type, String id, boolean active, @Nullable Integ
         return type;
     }
 
-    private static EntityView of(OperatedHub hub, EntityCatalog.Listed entity, Optional<ChildRecord> active,
-            SanitizedValues values, boolean withState) {
+    private static EntityView of(OperatedHub hub, EntityCatalog.Listed entity,
+            Map<ChildKey, Optional<ChildRecord>> active, SanitizedValues values, boolean withState) {
         ChildKey key = entity.key();
         byte[] state = entity.state();
         SanitizedJson shown = SanitizedJson.of("state", state, values);
-        Claim claim = active.flatMap(ChildRecord::active).orElse(null);
-        return new EntityView(EntityKeys.type(key), EntityKeys.id(key), claim != null,
+        Claim claim = active.getOrDefault(key, Optional.empty()).flatMap(ChildRecord::active).orElse(null);
+        return new EntityView(EntityKeys.type(key), EntityKeys.id(key), active.containsKey(key) ? claim != null : null,
                 (state != null) ? version(state) : null, entity.alarm(),
                 (entity.writtenAt() > 0) ? Instant.ofEpochMilli(entity.writtenAt()) : null,
                 shown.error((claim != null && claim.error() != null) ? claim.error() : entity.lastError(), values),

@@ -1,5 +1,6 @@
 package io.processhub.internal.spring.actuate;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.processhub.ChildCallException;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildMoveException;
@@ -24,7 +26,6 @@ import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.metadata.Pauses;
-import io.processhub.internal.member.request.StatusOverlayRegistry;
 import io.processhub.internal.spring.schedule.ScheduleStatus;
 import io.processhub.internal.support.text.Suggestion;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * Executes an operator action on a hub. It implements the actions on children and
- * members, and passes those on messages and entities to their own classes.
+ * Executes an operator action on a hub. It implements the actions on children and on the
+ * whole hub, and passes those on members, messages and entities to their own classes.
  */
 public final class HubActions {
 
@@ -42,6 +43,10 @@ public final class HubActions {
             "reset-cluster-size", "trigger", "retry-message", "discard-message", "retry-dead-letters",
             "discard-dead-letters", "discard-messages", "pause-messages", "resume-messages", "replace-state",
             "delete-entity", "erase");
+
+    /** After these failures of a call, an action may still take effect. */
+    private static final Set<ChildCallException.Reason> UNCONFIRMED = Set.of(ChildCallException.Reason.TIMED_OUT,
+            ChildCallException.Reason.MEMBER_GONE, ChildCallException.Reason.CHILD_STOPPED);
 
     private final OperatedHub hub;
 
@@ -61,18 +66,31 @@ public final class HubActions {
 
     /** Execute the action, and return the body of the response. */
     public Object act() {
+        try {
+            return execute();
+        }
+        catch (ChildCallException ex) {
+            if (ex.wasNotExecuted() || !UNCONFIRMED.contains(ex.reason())) {
+                throw ex;
+            }
+            throw new RejectedRequestException(RejectedRequestException.TIMED_OUT, String.valueOf(ex.getMessage()));
+        }
+    }
+
+    private Object execute() {
+        MemberActions members = new MemberActions(this.hub, get(ActionParameter.MEMBER));
         return switch (this.request.operation()) {
             case "start" -> start();
             case "stop" -> stop();
             case "pause" -> setPaused(true);
             case "resume" -> setPaused(false);
             case "restart" -> restart();
-            case "restart-parked" -> Map.of("count", this.hub.hub().restartParked(this::isSelected).size());
+            case "restart-parked" -> restartParked();
             case "move" -> move();
-            case "cordon" -> cordon(true);
-            case "uncordon" -> cordon(false);
-            case "weight" -> changeWeight();
-            case "drain" -> drain();
+            case "cordon" -> members.cordon(true);
+            case "uncordon" -> members.cordon(false);
+            case "weight" -> members.changeWeight(get(ActionParameter.WEIGHT));
+            case "drain" -> members.drain();
             case "pause-moves" -> pauseMoves(true);
             case "resume-moves" -> pauseMoves(false);
             case "rebalance" -> rebalance();
@@ -168,7 +186,9 @@ public final class HubActions {
             throw RejectedRequestException.notFound(
                     "no child has the " + ((tag != null) ? "tag '" + tag : "type '" + get(ActionParameter.TYPE)) + "'");
         }
-        return Map.of("ids", result.ids(), "changed", result.updated().stream().filter(changing::contains).count());
+        return withUnresponsive(
+                Map.of("ids", result.ids(), "changed", result.updated().stream().filter(changing::contains).count()),
+                this.hub.silentHolders(keys));
     }
 
     private static boolean isStillPaused(ChildError error) {
@@ -231,7 +251,7 @@ public final class HubActions {
 
     private Object restart() {
         ChildKey key = key();
-        ChildRecord row = this.hub.hub().registry().find(key).orElseThrow(() -> EndedChild.notFound(this.hub, key));
+        ChildRecord row = ChildPage.findLive(this.hub, key).orElseThrow(() -> EndedChild.notFound(this.hub, key));
         if (row.isPaused()) {
             throw RejectedRequestException.conflict("child '" + key + "': cannot be restarted because it is paused; "
                     + (Pauses.isDeclared(row.spec()) ? "change that in its source" : "resume it instead"));
@@ -241,7 +261,13 @@ public final class HubActions {
                     "child '" + key + "': cannot be restarted because no member holds it; it is waiting to start");
         }
         this.hub.operations().restart(key.value());
-        return Map.of("id", key.value(), "asked", CoordinatorInput.Restart.all(row).holder().value());
+        return withUnresponsive(Map.of("id", key.value(), "asked", CoordinatorInput.Restart.all(row).holder().value()),
+                this.hub.silentHolders(List.of(key)));
+    }
+
+    private Object restartParked() {
+        Set<ChildKey> restarted = this.hub.hub().restartParked(this::isSelected);
+        return withUnresponsive(Map.of("count", restarted.size()), this.hub.silentHolders(restarted));
     }
 
     private boolean isSelected(ChildSpec spec) {
@@ -269,7 +295,7 @@ public final class HubActions {
 
     private Object move() {
         ChildKey key = key();
-        if (this.hub.hub().registry().find(key).isEmpty()) {
+        if (ChildPage.findLive(this.hub, key).isEmpty()) {
             throw EndedChild.notFound(this.hub, key);
         }
         MemberId target = Query.member("member", Objects.requireNonNullElse(get(ActionParameter.MEMBER), "not set"),
@@ -278,52 +304,30 @@ public final class HubActions {
             await(this.hub.operations().move(key.value(), target));
         }
         catch (ChildMoveException ex) {
-            throw RejectedRequestException.conflict(String.valueOf(ex.getMessage()));
+            throw new RejectedRequestException(
+                    ex.mayStillMove() ? RejectedRequestException.TIMED_OUT : RejectedRequestException.CONFLICT,
+                    String.valueOf(ex.getMessage()));
         }
         return Map.of("id", key.value(), "member", target.value());
     }
 
-    /** Return the member named in the request, or this member by default. */
-    private MemberId target() {
-        String member = get(ActionParameter.MEMBER);
-        return (member == null) ? this.hub.hub().localMember().id()
-                : Query.member("member", member, this.hub.hub().members());
-    }
-
-    private Object cordon(boolean on) {
-        MemberId target = target();
-        this.hub.hub().cordon(target, on);
-        return Map.of("member", target.value(), "cordoned", on);
-    }
-
-    private Object changeWeight() {
-        MemberId target = target();
-        double share = Query.number(Objects.requireNonNullElse(get(ActionParameter.WEIGHT), "not set"));
-        this.hub.hub().changeWeight(target, share);
-        return Map.of("member", target.value(), "weight", share);
-    }
-
     private Object pauseMoves(boolean on) {
         this.hub.hub().pauseMoves(on);
-        return Map.of("movesPaused", on);
+        return withUnresponsive(Map.of("movesPaused", on), this.hub.silentMembers());
     }
 
     private Object rebalance() {
         this.hub.operations().rebalance();
-        return Map.of("members", this.hub.hub().members().size());
+        return withUnresponsive(Map.of("members", this.hub.hub().members().size()), this.hub.silentMembers());
     }
 
-    /**
-     * Ask a member to move its children away and leave the hub, without waiting for it to
-     * finish. The operator can follow the progress on the remaining members.
-     */
-    private Object drain() {
-        MemberId target = target();
-        int[] held = { 0 };
-        StatusOverlayRegistry.count(this.hub.hub().registry(),
-                (row, count) -> held[0] += (!row.isRemoved() && row.claimOf(target) != null) ? count : 0);
-        this.hub.hub().drain(target);
-        return Map.of("draining", target.value(), "children", held[0]);
+    /** Name the silent members on which an accepted action has not taken effect yet. */
+    private static Object withUnresponsive(Map<String, ?> result, List<String> unresponsive) {
+        Map<String, Object> all = new LinkedHashMap<>(result);
+        if (!unresponsive.isEmpty()) {
+            all.put("unresponsive", unresponsive);
+        }
+        return all;
     }
 
     private Object resetClusterSize() {

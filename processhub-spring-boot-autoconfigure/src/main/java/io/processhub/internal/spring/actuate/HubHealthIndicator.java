@@ -103,6 +103,14 @@ public final class HubHealthIndicator implements HealthIndicator {
         if (!peers.isEmpty()) {
             details.put("unreachedPeers", peers);
         }
+        Map<String, String> silent = new LinkedHashMap<>();
+        hub.inspector()
+            .silentMembers()
+            .forEach((member, silence) -> silent.put(member.address(), "has not responded for " + silence.toSeconds()
+                    + " s. The state of its children is unknown, and calls to them wait or time out."));
+        if (!silent.isEmpty()) {
+            details.put("unresponsiveMembers", silent);
+        }
         Vitals vitals = hub.inspector().vitals();
         if (vitals.arbiterFailure() != null) {
             details.put("database", "the last request to the arbiter database failed (" + vitals.arbiterFailure()

@@ -54,12 +54,14 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
     /**
      * One member.
      *
-     * @param status the member's status, or {@code UNREACHABLE}
+     * @param status see {@link MemberStatus}
      * @param version the version of its application, which may be empty
      * @param unproven what it has yet to prove, if anything
+     * @param silentSeconds how long a member that is still in the hub has been silent
      */
     public record MemberRow(String id, String name, String status, double weight, String version,
-            Map<String, String> labels, int active, int standby, @Nullable String unproven) {
+            Map<String, String> labels, int active, int standby, @Nullable String unproven,
+            @Nullable Long silentSeconds) {
     }
 
     /** A problem that is not the state of a child. */
@@ -69,7 +71,8 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
     public static HubSummary of(OperatedHub operated, RecentMoves moves, SanitizedValues values) {
         LocalHub hub = operated.hub();
         List<Member> members = hub.members();
-        ChildCensus census = ChildCensus.of(hub.registry(), members, values);
+        ChildCensus census = ChildCensus.of(hub, values);
+        Map<MemberId, Duration> silent = hub.inspector().silentMembers();
         List<Warning> warnings = warnings(hub, operated.tls(), values);
         operated.clusterProblems()
             .get()
@@ -79,15 +82,19 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         List<MemberRow> rows = new ArrayList<>();
         for (Member member : members) {
             ProbationStatus probation = hub.inspector().probations().get(member.id());
-            rows.add(new MemberRow(member.id().value(), member.labels().getOrDefault(Member.NAME_LABEL, member.name()),
-                    member.status().name(), member.weight(), member.application().version(), member.labels(),
-                    census.active(member.id()), census.standby(member.id()),
-                    (probation != null) ? probation.reason() : null));
+            Duration silence = silent.get(member.id());
+            rows.add(new MemberRow(member.id().value(), nameOf(member), MemberStatus.of(member, silent.keySet()),
+                    member.weight(), member.application().version(), member.labels(), census.active(member.id()),
+                    census.standby(member.id()), (probation != null) ? probation.reason() : null,
+                    (silence != null) ? silence.toSeconds() : null));
         }
         for (MemberId lost : census.unreachable()) {
-            rows.add(new MemberRow(lost.value(), lost.address(), Query.UNREACHABLE, 1, "", Map.of(),
-                    census.active(lost), census.standby(lost), null));
+            if (members.stream().map(Member::id).noneMatch(lost::equals)) {
+                rows.add(new MemberRow(lost.value(), lost.address(), Query.UNREACHABLE, 1, "", Map.of(),
+                        census.active(lost), census.standby(lost), null, null));
+            }
         }
+        warnings.addAll(0, losses(moves, rows));
         return new HubSummary(operated.id(), hub.isAlive(), hub.localMember().id().value(), hub.quorum(),
                 operated.config().strategies(), operated.config().expectedFailover(), hub.areMovesPaused(),
                 census.total(), census.states(), census.examples(), rows, census.types(), census.dots(),
@@ -96,6 +103,22 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
                         ? MessageBacklog.of(hub.inspector().vitals().messages(), hub.messages().stalls()) : null,
                 hub.messages().limits().status(), hub.inspector().vitals().arbitrated(), census.failing(),
                 operated.erasures().stream().limit(10).map((erasure) -> erasure.row(values)).toList());
+    }
+
+    /** A silent member can be removed before it has been shown as unreachable. */
+    private static List<Warning> losses(RecentMoves moves, List<MemberRow> rows) {
+        return moves.recentLosses()
+            .stream()
+            .filter((lost) -> rows.stream()
+                .noneMatch((row) -> new MemberId(row.id()).address().equals(lost.id().address())
+                        || row.name().equals(nameOf(lost))))
+            .map((lost) -> new Warning(nameOf(lost) + " was lost",
+                    "It crashed, was paused or became unreachable in the last minutes, and has not returned."))
+            .toList();
+    }
+
+    private static String nameOf(Member member) {
+        return member.labels().getOrDefault(Member.NAME_LABEL, member.name());
     }
 
     private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls, SanitizedValues values) {

@@ -7,6 +7,7 @@ import io.processhub.ChildKey;
 import io.processhub.ProcessHubEvent.ChildMoved;
 import io.processhub.ProcessHubEvent.MoveReason;
 import io.processhub.Role;
+import io.processhub.internal.core.key.EntityKeys;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;
@@ -17,8 +18,9 @@ import org.springframework.util.StringUtils;
  * @param migration the migration strategy, which applies to all moves except takeovers
  * @param rangeMove the last move of the requested entity's range, as its holder reports
  * it
+ * @param unresponsive that holder, if it is silent
  */
-public record MovePage(String migration, List<Move> moves, @Nullable Move rangeMove) {
+public record MovePage(String migration, List<Move> moves, @Nullable Move rangeMove, List<String> unresponsive) {
 
     /**
      * One move of a child.
@@ -38,9 +40,12 @@ public record MovePage(String migration, List<Move> moves, @Nullable Move rangeM
     }
 
     public static MovePage of(OperatedHub hub, RecentMoves moves, Query query) {
+        boolean ofChild = StringUtils.hasText(query.id()) && hub.hub().isAlive();
+        List<String> unresponsive = (ofChild && EntityKeys.isEntity(query.key()))
+                ? hub.silentHolders(List.of(query.key())) : List.of();
         return new MovePage(hub.config().strategies().getOrDefault("migration", ""),
                 moves.list((move) -> isOf(query, move), query.pageSize()),
-                (StringUtils.hasText(query.id()) && hub.hub().isAlive()) ? rangeMoveOf(hub, query.key()) : null);
+                (ofChild && unresponsive.isEmpty()) ? rangeMoveOf(hub, query.key()) : null, unresponsive);
     }
 
     private static @Nullable Move rangeMoveOf(OperatedHub hub, ChildKey key) {

@@ -1,5 +1,6 @@
 package io.processhub.internal.spring.actuate;
 
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -9,8 +10,10 @@ import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.MemberId;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.core.key.EntityKeys;
+import io.processhub.internal.member.hub.HubInspector;
 import io.processhub.internal.member.hub.HubParts;
 import io.processhub.internal.member.hub.LocalHub;
 import io.processhub.internal.member.setup.HubConfigSummary;
@@ -90,6 +93,24 @@ public final class OperatedHub {
     EntityCatalog.@Nullable Listed storedEntity(ChildKey key) {
         EntityCatalog.Listed stored = EntityKeys.isEntity(key) ? this.hub.states().find(key) : null;
         return (stored != null && (stored.state() != null || stored.alarm() != null)) ? stored : null;
+    }
+
+    /** Return the IDs of the members that are in the hub, but are silent. */
+    List<String> silentMembers() {
+        return this.hub.inspector().silentMembers().keySet().stream().map(MemberId::value).toList();
+    }
+
+    /** Return the IDs of the silent members that hold any of the given children. */
+    List<String> silentHolders(Collection<ChildKey> keys) {
+        HubInspector inspector = this.hub.inspector();
+        return inspector.silentMembers()
+            .keySet()
+            .stream()
+            .filter((member) -> keys.stream()
+                .flatMap((key) -> inspector.placementOf(key).stream())
+                .anyMatch((row) -> row.claimOf(member) != null))
+            .map(MemberId::value)
+            .toList();
     }
 
     /** Return the entity types of this member, in alphabetical order. */

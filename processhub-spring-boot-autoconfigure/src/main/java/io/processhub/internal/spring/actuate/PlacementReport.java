@@ -2,6 +2,7 @@ package io.processhub.internal.spring.actuate;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildRecord;
@@ -21,11 +22,14 @@ final class PlacementReport {
 
     private final List<Member> members;
 
+    private final Set<MemberId> silent;
+
     private @Nullable String failure;
 
     PlacementReport(OperatedHub hub) {
         this.hub = hub;
         this.members = hub.hub().members();
+        this.silent = hub.hub().inspector().silentMembers().keySet();
     }
 
     /**
@@ -80,8 +84,9 @@ final class PlacementReport {
         }
         boolean hasStandby = row.claims().stream().anyMatch((claim) -> claim.role() == Role.PASSIVE);
         row.claims()
-            .forEach((claim) -> sentences.add(explainPlacement(claim, owners, hasStandby)
-                    + explainState(claim, values.error(claim.error(), row.spec()))));
+            .forEach((claim) -> sentences.add(this.silent.contains(claim.member()) ? explainSilence(claim)
+                    : explainPlacement(claim, owners, hasStandby)
+                            + explainState(claim, values.error(claim.error(), row.spec()))));
         if (row.claims().isEmpty()) {
             sentences.add("No member holds the child" + (owners.isEmpty() ? "." : ". It is assigned to " + names(owners)
                     + " by " + strategy() + " and starts there as soon as it is claimed."));
@@ -100,6 +105,11 @@ final class PlacementReport {
         return "No member that accepts children is selected by " + strategy()
                 + (placement.labels().isEmpty() ? "" : "; the child requires the labels " + placement.labels())
                 + (placement.members().isEmpty() ? "" : "; the child is bound to " + placement.members()) + ".";
+    }
+
+    private static String explainSilence(Claim claim) {
+        return ((claim.role() == Role.PASSIVE) ? "A standby is on " : "The child is on ") + claim.member()
+                + ", which does not respond. Its state is unknown until that member responds or is removed from the cluster.";
     }
 
     private String explainPlacement(Claim claim, List<MemberId> owners, boolean hasStandby) {

@@ -25,9 +25,11 @@ import org.jspecify.annotations.Nullable;
  * @param moves the moves on this page, sorted by child ID
  * @param next the value of {@code after} for the next page, or {@code null} on the last
  * page
+ * @param unresponsive the silent members, which can neither hand over nor receive
+ * children, and whose active entities are not counted
  */
 public record PlanPage(int children, int moving, int stopping, QuorumEffect quorum, Map<String, Integer> gains,
-        Map<String, Integer> losses, List<Move> moves, @Nullable String next) {
+        Map<String, Integer> losses, List<Move> moves, @Nullable String next, List<String> unresponsive) {
 
     /** What a change does to the quorum. A member that only calls cannot tell. */
     public enum QuorumEffect {
@@ -61,7 +63,8 @@ public record PlanPage(int children, int moving, int stopping, QuorumEffect quor
             .toList();
         List<Move> page = rest.stream().limit(limit).map(Move::of).toList();
         return new PlanPage(plan.children(), plan.moves().size(), stopping(plan, children, quorum), quorum,
-                names(plan.gains()), names(plan.losses()), page, (rest.size() > limit) ? page.getLast().id() : null);
+                names(plan.gains()), names(plan.losses()), page, (rest.size() > limit) ? page.getLast().id() : null,
+                hub.silentMembers());
     }
 
     private static QuorumEffect quorumEffect(OperatedHub hub, Change change, List<Member> members) {

@@ -12,8 +12,10 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 /**
  * The running work of a child that has published its progress. The values are withheld
  * and masked like a state.
+ *
+ * @param unresponsive the child's members that are silent, and whose work is missing
  */
-public record ProgressView(List<Row> running) implements OperationResponseBody {
+public record ProgressView(List<Row> running, List<String> unresponsive) implements OperationResponseBody {
 
     /**
      * One execution.
@@ -27,7 +29,8 @@ public record ProgressView(List<Row> running) implements OperationResponseBody {
     public static ProgressView of(OperatedHub hub, Query query, SanitizedValues values) {
         int limit = query.pageSize();
         List<ProgressExchange.Report> reports = hub.hub().watches().progress().read(query.key());
-        return new ProgressView(reports.stream().limit(limit).map((report) -> row(report, values)).toList());
+        return new ProgressView(reports.stream().limit(limit).map((report) -> row(report, values)).toList(),
+                hub.silentHolders(List.of(query.key())));
     }
 
     private static Row row(ProgressExchange.Report report, SanitizedValues values) {

@@ -45,7 +45,7 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
     /** The state filter that matches paused children. */
     static final String PAUSED = "PAUSED";
 
-    /** The state of a child whose member is not visible, whatever it last reported. */
+    /** The state of a child whose member is silent or lost, whatever it last reported. */
     static final String UNREACHABLE = "UNREACHABLE";
 
     /** The state filter that matches children that keep failing, in any state. */

@@ -4,27 +4,35 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
+import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Retains the last {@value #MAX_MOVES} moves in a hub that this member has observed,
- * including moves between other members. This class is thread-safe.
+ * including moves between other members, and the departures that caused them. This class
+ * is thread-safe.
  */
 final class RecentMoves {
 
     static final int MAX_MOVES = 1000;
 
     private static final int MAX_DEPARTED_MEMBERS = 100;
+
+    /** How long a loss needs attention, unless the member returns. */
+    private static final Duration RECENT_LOSS = Duration.ofMinutes(5);
 
     private final InstantSource clock;
 
@@ -33,11 +41,15 @@ final class RecentMoves {
     /** The moves whose children have not yet reported that they are running. */
     private final Map<ChildKey, Entry> arriving = new HashMap<>();
 
-    /** The time at which each departed member left. */
-    private final Map<MemberId, Instant> left = new LinkedHashMap<>();
+    private final Map<MemberId, Departure> left = new LinkedHashMap<>();
 
     RecentMoves(InstantSource clock) {
         this.clock = clock;
+    }
+
+    /** A member that has left or was lost, as it was last known. */
+    private record Departure(Member member, Instant at) {
+
     }
 
     /** A move and, once known, its duration. */
@@ -63,7 +75,7 @@ final class RecentMoves {
     }
 
     synchronized void onEvent(ProcessHubEvent.MemberLeft event) {
-        this.left.put(event.member().id(), this.clock.instant());
+        this.left.put(event.member().id(), new Departure(event.member(), this.clock.instant()));
         if (this.left.size() > MAX_DEPARTED_MEMBERS) {
             this.left.remove(this.left.keySet().iterator().next());
         }
@@ -101,8 +113,25 @@ final class RecentMoves {
      * when the loss of the child's old member was detected.
      */
     private Instant since(Entry entry) {
-        return (entry.move.reason() == ProcessHubEvent.MoveReason.TAKEOVER)
-                ? this.left.getOrDefault(entry.move.from(), entry.at) : entry.at;
+        Departure loss = this.left.get(entry.move.from());
+        return (entry.move.reason() == ProcessHubEvent.MoveReason.TAKEOVER && loss != null) ? loss.at() : entry.at;
+    }
+
+    /**
+     * Return the members that were lost recently, unless a later one has left from the
+     * same address.
+     */
+    synchronized List<Member> recentLosses() {
+        Instant since = this.clock.instant().minus(RECENT_LOSS);
+        Map<String, Departure> latest = new TreeMap<>();
+        this.left.values()
+            .forEach((departure) -> latest.merge(departure.member().name(), departure,
+                    BinaryOperator.maxBy(Comparator.comparing(Departure::at))));
+        return latest.values()
+            .stream()
+            .filter((departure) -> !departure.member().isLeaving() && departure.at().isAfter(since))
+            .map(Departure::member)
+            .toList();
     }
 
     /** Return the most recent matching moves, newest first. */

@@ -125,7 +125,8 @@ class SlowMovesTest {
         assertThat(one.take(Effect.CompleteMove.class)).isEmpty();
         one.tickAfter(Duration.ofSeconds(1));
         assertThat(one.take(Effect.CompleteMove.class)).singleElement()
-            .satisfies((answer) -> assertThat(answer.failure()).contains("the child has not moved to " + B.id()));
+            .satisfies((answer) -> assertThat(answer.failure()).contains("the child has not moved to " + B.id()))
+            .matches(Effect.CompleteMove::mayStillMove);
         assertThat(one.claimInMap(CoordinatorHarness.spec(0)).member()).isEqualTo(A.id());
     }
 

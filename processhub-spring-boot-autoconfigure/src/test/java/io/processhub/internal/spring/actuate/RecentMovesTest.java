@@ -55,6 +55,21 @@ class RecentMovesTest {
     }
 
     @Test
+    void lossIsRecentForFiveMinutesUnlessASuccessorHasLeftGracefully() {
+        Member lost = new Member(A, "1", "a");
+        this.moves.onEvent(new ProcessHubEvent.MemberLeft(lost));
+        this.moves.onEvent(new ProcessHubEvent.MemberLeft(new Member(B, "2", "b")));
+        passMillis(299_000);
+        this.moves.onEvent(new ProcessHubEvent.MemberLeft(
+                new Member(new MemberId("b#2"), "3", "b").withStatus(Member.Status.DRAINING)));
+        assertThat(this.moves.recentLosses()).containsExactly(lost);
+
+        passMillis(1000);
+
+        assertThat(this.moves.recentLosses()).isEmpty();
+    }
+
+    @Test
     void durationIsKnownOnceChildRuns() {
         moved("c", 5, MoveReason.PLAN, false);
         passMillis(20);
