@@ -55,7 +55,7 @@ async function edit(context, { type, id, ...shown }) {
   }
 
   show(shown);
-  while (await ask(`Replace the state of ${id}?`, "The new state is validated, and is stored only if the entity has not changed since this editor loaded it.",
+  while (await ask(`Replace the state of ${id}?`, "The new state is validated, and is stored only if the entity has not changed meanwhile.",
     "Replace", problem, h("label", {}, "State as JSON", editor), tools)) {
     try {
       requireJson(editor.value);

@@ -34,6 +34,7 @@ import io.processhub.internal.core.protocol.EntityMessage;
 import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.core.status.BusyChild;
 import io.processhub.internal.core.status.ChildHistory;
+import io.processhub.internal.core.status.EntityListing;
 import io.processhub.internal.execution.child.ChildThreads;
 import io.processhub.internal.support.size.Size;
 import io.processhub.internal.support.thread.Threads;
@@ -107,17 +108,8 @@ public final class EntityDirectory {
                 (node, number) -> new EntityMessage.ManageEntities(node, number, action, keys), timeout);
     }
 
-    /**
-     * Some entities, ordered by ID.
-     *
-     * @param unresponsive the members whose entities are missing
-     */
-    public record Listing(List<ChildRecord> records, Set<MemberId> unresponsive) {
-
-    }
-
     /** Return the first entities on some members. This method blocks. */
-    public Listing list(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
+    public EntityListing list(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
         return collect(members, filter, false);
     }
 
@@ -135,7 +127,7 @@ public final class EntityDirectory {
             .collect(Collectors.toSet());
     }
 
-    private Listing collect(Predicate<MemberId> members, EntityMessage.EntityFilter filter, boolean strict) {
+    private EntityListing collect(Predicate<MemberId> members, EntityMessage.EntityFilter filter, boolean strict) {
         Set<MemberId> unresponsive = ConcurrentHashMap.newKeySet();
         List<CompletableFuture<List<ChildRecord>>> lists = holders().stream().filter(members).map((member) -> {
             CompletableFuture<List<ChildRecord>> list = list(member, filter, new ArrayList<>());
@@ -149,7 +141,7 @@ public final class EntityDirectory {
         lists.forEach((list) -> list.join()
             .forEach((row) -> found.merge(row.key(), row,
                     BinaryOperator.maxBy(Comparator.comparingLong(ChildRecord::epoch)))));
-        return new Listing(found.values().stream().limit(Math.max(0, filter.limit())).toList(), unresponsive);
+        return new EntityListing(found.values().stream().limit(Math.max(0, filter.limit())).toList(), unresponsive);
     }
 
     private CompletableFuture<List<ChildRecord>> list(MemberId member, EntityMessage.EntityFilter filter,

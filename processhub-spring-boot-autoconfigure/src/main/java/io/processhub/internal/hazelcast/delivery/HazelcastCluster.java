@@ -19,6 +19,8 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.spi.properties.ClusterProperty;
+import com.hazelcast.spi.properties.HazelcastProperties;
 import io.processhub.internal.cluster.transport.Cluster;
 import io.processhub.internal.cluster.transport.SharedTexts;
 import io.processhub.internal.core.loop.MergePreference;
@@ -109,7 +111,9 @@ public final class HazelcastCluster implements Cluster {
         }
         ClusterWatch opened = new ClusterWatch(this.hazelcast, listener, this.queues.keySet()::retainAll);
         this.watch = opened;
-        this.silentNodes = SilentNodes.of(this.hazelcast);
+        this.silentNodes = ClusterRecovery.silentNodes(this.hazelcast,
+                Duration.ofSeconds(new HazelcastProperties(this.hazelcast.getConfig())
+                    .getSeconds(ClusterProperty.HEARTBEAT_INTERVAL_SECONDS)));
         opened.open();
     }
 

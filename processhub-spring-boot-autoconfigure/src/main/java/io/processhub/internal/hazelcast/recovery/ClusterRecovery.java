@@ -31,6 +31,8 @@ public final class ClusterRecovery {
 
     private static final String CALL_ONLY = "processhub.call-only";
 
+    private static final String SILENT_NODES = "processhub.silent-nodes";
+
     private static final Logger log = EscapingLogger.of(ClusterRecovery.class);
 
     private final Duration heartbeatInterval;
@@ -91,6 +93,26 @@ public final class ClusterRecovery {
         }
     }
 
+    /**
+     * Return what finds the silent nodes for a member. If the application has started
+     * that member, this begins to watch its connections until it shuts down.
+     */
+    public static SilentNodes silentNodes(HazelcastInstance hazelcast, Duration heartbeatInterval) {
+        return (SilentNodes) hazelcast.getUserContext()
+            .computeIfAbsent(SILENT_NODES, (_) -> new SilentNodes(watch(MemberNode.of(hazelcast)), heartbeatInterval));
+    }
+
+    private static Contacts watch(MemberNode node) {
+        Contacts contacts = new Contacts(node);
+        Job.onDemand(Job.TICK, "check the connections", () -> {
+            if (node.isRunning() && node.isJoined()) {
+                contacts.update();
+            }
+            return node.isRunning();
+        }).start(new Scheduler("processhub-contacts"));
+        return contacts;
+    }
+
     /** Return whether to merge into the cluster at an address, as Hazelcast intends. */
     public boolean mayMergeInto(Address target) {
         return this.merges.mayMergeInto(target, Time.nanos());
@@ -103,7 +125,7 @@ public final class ClusterRecovery {
     public void start(HazelcastInstance hazelcast) {
         MemberNode node = MemberNode.of(hazelcast);
         Contacts contacts = new Contacts(node);
-        SilentNodes.register(hazelcast, contacts);
+        hazelcast.getUserContext().put(SILENT_NODES, new SilentNodes(contacts, this.heartbeatInterval));
         LinkRepair links = new LinkRepair(node, contacts, this.heartbeatInterval);
         Runnable removals = isCallOnly(hazelcast.getCluster().getLocalMember())
                 ? new CallOnlyDeference(node, contacts, this.heartbeatInterval)

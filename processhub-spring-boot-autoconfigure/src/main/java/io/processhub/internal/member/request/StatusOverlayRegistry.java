@@ -25,6 +25,7 @@ import io.processhub.internal.core.key.EntityRanges;
 import io.processhub.internal.core.key.ScheduleKeys;
 import io.processhub.internal.core.protocol.EntityMessage;
 import io.processhub.internal.core.registry.RegistryView;
+import io.processhub.internal.core.status.EntityListing;
 import io.processhub.internal.execution.child.ChildThreads;
 import io.processhub.internal.feature.range.EntityDirectory;
 import org.jspecify.annotations.Nullable;
@@ -116,7 +117,7 @@ public final class StatusOverlayRegistry implements Hub.Registry {
     }
 
     /** Return the first entities within the ranges of some members. */
-    public EntityDirectory.Listing listInRanges(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
+    public EntityListing listInRanges(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
         // A stopped hub would not receive the responses of other members.
         return this.entities.directory()
             .list(this.entities.locator().gate().isListening() ? members : members.and(this.self::equals), filter);

@@ -79,7 +79,7 @@ public final class ChildCensus {
         // Only the dots need the IDs of entities, which their members have to send.
         if (registry.size() <= MAX_DOTS) {
             registry.forEachRecord((row) -> census.add(row, 1));
-            ActiveEntities entities = new ActiveEntities(hub);
+            EntityLookups entities = new EntityLookups(hub);
             entities.list((_) -> true, new EntityMessage.EntityFilter("", "", "", Integer.MAX_VALUE))
                 .forEach((row) -> census.add(row, 1));
             registry.countInRanges(entities::lacks,

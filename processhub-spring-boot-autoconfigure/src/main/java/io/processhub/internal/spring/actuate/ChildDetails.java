@@ -49,7 +49,7 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
      * Describe a child or a passivated entity, or reject the request if there is none.
      */
     public static ChildDetails find(OperatedHub hub, ChildKey key, SanitizedValues values) {
-        ActiveEntities entities = new ActiveEntities(hub.hub());
+        EntityLookups entities = new EntityLookups(hub.hub());
         Optional<ChildRecord> found = ChildPage.find(hub, key, entities);
         if (hub.hub().isAlive() && !entities.isComplete()) {
             return withoutInstance(key, Query.UNREACHABLE, entities.describeUnknown(key));

@@ -59,7 +59,7 @@ public record ChildPage(List<Row> children, @Nullable String next, List<String> 
     public static ChildPage of(OperatedHub hub, Query query, SanitizedValues values) {
         int limit = query.pageSize();
         ChildStates states = ChildStates.seenBy(hub.hub());
-        ActiveEntities entities = new ActiveEntities(hub.hub());
+        EntityLookups entities = new EntityLookups(hub.hub());
         List<ChildRecord> found = find(hub, query, states, entities);
         if (found.isEmpty() && query.member() != null && isUnknown(query.member(), hub)) {
             throw Query.unknownMember("member", query.member(), hub.hub().members());
@@ -76,7 +76,7 @@ public record ChildPage(List<Row> children, @Nullable String next, List<String> 
      * @throws RejectedRequestException if it is unknown whether an entity is active
      */
     public static Optional<ChildRecord> find(OperatedHub hub, ChildKey key) {
-        ActiveEntities entities = new ActiveEntities(hub.hub());
+        EntityLookups entities = new EntityLookups(hub.hub());
         Optional<ChildRecord> found = find(hub, key, entities);
         entities.requireComplete(key);
         return found;
@@ -87,7 +87,7 @@ public record ChildPage(List<Row> children, @Nullable String next, List<String> 
         return find(hub, key).filter((row) -> !row.isRemoved());
     }
 
-    static Optional<ChildRecord> find(OperatedHub hub, ChildKey key, ActiveEntities entities) {
+    static Optional<ChildRecord> find(OperatedHub hub, ChildKey key, EntityLookups entities) {
         return (EntityKeys.isEntity(key) ? entities.find(key) : Optional.ofNullable(hub.hub().registry().row(key)))
             .filter((row) -> !row.isRemoved() || isStuck(row));
     }
@@ -100,7 +100,7 @@ public record ChildPage(List<Row> children, @Nullable String next, List<String> 
         return hub.hub().members().stream().noneMatch((member) -> Query.isNamed(given, member.id()));
     }
 
-    private static List<ChildRecord> find(OperatedHub hub, Query query, ChildStates states, ActiveEntities entities) {
+    private static List<ChildRecord> find(OperatedHub hub, Query query, ChildStates states, EntityLookups entities) {
         String state = query.stateFilter();
         Role role = query.roleFilter();
         String after = query.afterOrFirst();
@@ -119,7 +119,7 @@ public record ChildPage(List<Row> children, @Nullable String next, List<String> 
     }
 
     /** Return the entities within ranges that may be on the page. They have no tags. */
-    private static Stream<ChildRecord> entities(StatusOverlayRegistry registry, Query query, ActiveEntities entities) {
+    private static Stream<ChildRecord> entities(StatusOverlayRegistry registry, Query query, EntityLookups entities) {
         if (query.tag() != null) {
             return Stream.empty();
         }

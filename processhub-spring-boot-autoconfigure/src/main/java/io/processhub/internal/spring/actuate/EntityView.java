@@ -50,7 +50,7 @@ public record EntityView(String type, String id, @Nullable Boolean active, @Null
             .states()
             .list(requireType(hub, query.type()), Objects.toString(query.prefix(), ""), query.after(),
                     query.pageSize());
-        Map<ChildKey, Optional<ChildRecord>> active = new ActiveEntities(hub.hub())
+        Map<ChildKey, Optional<ChildRecord>> active = new EntityLookups(hub.hub())
             .find(page.entities().stream().map(EntityCatalog.Listed::key).toList());
         return new Page(page.entities().stream().map((entity) -> of(hub, entity, active, values, false)).toList(),
                 page.next());
@@ -58,7 +58,7 @@ public record EntityView(String type, String id, @Nullable Boolean active, @Null
 
     public static EntityView find(OperatedHub hub, Query query, SanitizedValues values) {
         EntityCatalog.Listed entity = require(hub, query.type(), query.id());
-        return of(hub, entity, new ActiveEntities(hub.hub()).find(List.of(entity.key())), values, true);
+        return of(hub, entity, new EntityLookups(hub.hub()).find(List.of(entity.key())), values, true);
     }
 
     /** Return an entity that is stored or active, or reject the request. */

@@ -12,7 +12,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.MemberId;
 import io.processhub.internal.core.protocol.EntityMessage;
-import io.processhub.internal.feature.range.EntityDirectory;
+import io.processhub.internal.core.status.EntityListing;
 import io.processhub.internal.member.hub.HubInspector;
 import io.processhub.internal.member.hub.LocalHub;
 
@@ -21,7 +21,7 @@ import io.processhub.internal.member.hub.LocalHub;
  * inactive entity from one whose member does not respond, and does not wait for a member
  * that is known to be silent.
  */
-final class ActiveEntities {
+final class EntityLookups {
 
     private final LocalHub hub;
 
@@ -29,7 +29,7 @@ final class ActiveEntities {
 
     private final Set<MemberId> unresponsive = new TreeSet<>();
 
-    ActiveEntities(LocalHub hub) {
+    EntityLookups(LocalHub hub) {
         this.hub = hub;
         this.responding.add(hub.localMember().id());
         hub.inspector().respondingMembers().forEach((member) -> this.responding.add(member.id()));
@@ -61,7 +61,7 @@ final class ActiveEntities {
             .stream()
             .filter(members.and(Predicate.not(this.responding::contains)))
             .forEach(this.unresponsive::add);
-        EntityDirectory.Listing listing = this.hub.registry()
+        EntityListing listing = this.hub.registry()
             .listInRanges(members.and(Predicate.not(this.unresponsive::contains)), filter);
         this.unresponsive.addAll(listing.unresponsive());
         return listing.records();
