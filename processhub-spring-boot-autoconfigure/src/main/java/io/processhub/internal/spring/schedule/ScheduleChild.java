@@ -270,7 +270,8 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
 
     @Override
     public void importState(ScheduleState stored) {
-        this.state = stored;
+        // The member that wrote the state may have had a higher limit.
+        this.state = stored.fitInto(this.maxStateSize);
     }
 
     /** One run of the schedule, which records whether it has been told to stop. */

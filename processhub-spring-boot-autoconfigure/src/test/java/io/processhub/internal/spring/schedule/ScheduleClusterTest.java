@@ -175,6 +175,25 @@ class ScheduleClusterTest {
         assertThat(Jobs.history(this.cluster.hub(), "all")).containsExactly("12:25 FAILED", "12:24 FAILED");
     }
 
+    @Test
+    @Tag("extended")
+    void scheduleContinuesOnAMemberWhoseSizeLimitIsBelowItsHistory() {
+        jobs.body = (_) -> {
+            throw new IllegalStateException("x".repeat(500));
+        };
+        this.cluster.properties("policies=0 * * * * *").start(1);
+        TestMember first = this.cluster.members().getFirst();
+        awaitNext("all", "12:01");
+        advance(20 * 60);
+        awaitNext("all", "12:21");
+
+        this.cluster.properties("processhub.max-state-size=8KB").join();
+        this.cluster.leave(first);
+        advance(60);
+        awaitNext("all", "12:22");
+        assertThat(Jobs.history(this.cluster.hub(), "all")).containsExactly("12:21 FAILED");
+    }
+
     @ParameterizedTest
     @CsvSource({ "job, cron, 1, INTERRUPTED", "repeat, repeat, 2, SUCCEEDED" })
     @Tag("variation")
