@@ -1,8 +1,10 @@
 package io.processhub.internal.feature.range;
 
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -33,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntityEvents {
 
+    private static final int MAX_PUBLISHED_MOVES = 1000;
+
     private final MemberId self;
 
     private final HubListener listener;
@@ -52,6 +56,12 @@ public final class EntityEvents {
      * report their end.
      */
     private final Map<ChildKey, Claim> announced = new HashMap<>();
+
+    /**
+     * The latest moves that the listeners have received. One move can be reported by each
+     * request for it, and by the range's new holder.
+     */
+    private final SequencedSet<ProcessHubEvent.ChildMoved> publishedMoves = new LinkedHashSet<>();
 
     private volatile List<String> recordSubscribers = List.of();
 
@@ -140,13 +150,22 @@ public final class EntityEvents {
     synchronized void receive(EntityMessage.EntityChanges changes) {
         changes.moves()
             .forEach((move) -> move.keys()
-                .forEach((key) -> this.listener.accept(new ProcessHubEvent.ChildMoved(key, move.from(), move.to(),
+                .forEach((key) -> publishOnce(new ProcessHubEvent.ChildMoved(key, move.from(), move.to(),
                         move.epoch(), move.reason(), false, Role.ACTIVE))));
         if (wantsRecords()) {
             changes.records().forEach(this::announce);
         }
         else {
             this.announced.clear();
+        }
+    }
+
+    private void publishOnce(ProcessHubEvent.ChildMoved move) {
+        if (this.publishedMoves.add(move)) {
+            this.listener.accept(move);
+        }
+        if (this.publishedMoves.size() > MAX_PUBLISHED_MOVES) {
+            this.publishedMoves.removeFirst();
         }
     }
 

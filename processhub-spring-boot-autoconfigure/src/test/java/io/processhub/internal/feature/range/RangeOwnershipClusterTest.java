@@ -17,6 +17,8 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Hook;
 import io.processhub.HookRegistry;
+import io.processhub.Member;
+import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Scope;
 import io.processhub.internal.core.key.EntityKeys;
@@ -181,6 +183,32 @@ class RangeOwnershipClusterTest {
             assertThat(note(id).length()).isEqualTo(2);
             assertThat(note(id).epoch()).isGreaterThan(epoch);
         });
+    }
+
+    @Test
+    void moveThatIsRequestedTwiceIsPublishedOnce() {
+        String id = key("twice").value();
+        note("twice").append(1);
+        TestMember holder = this.cluster.awaitRunning(id);
+        MemberId from = holder.hub().localMember().id();
+        MemberId to = holder.hub()
+            .members()
+            .stream()
+            .map(Member::id)
+            .filter((other) -> !other.equals(from))
+            .findFirst()
+            .orElseThrow();
+
+        CompletableFuture<Void> first = holder.hub().move(id, to);
+        CompletableFuture<Void> second = holder.hub().move(id, to);
+        // One request is rejected if the other has already been executed.
+        CompletableFuture.allOf(first, second).exceptionally((_) -> null).join();
+        holder.hub().move(id, from).join();
+
+        await().untilAsserted(() -> assertThat(
+                events(ProcessHubEvent.ChildMoved.class).filter((move) -> move.key().value().equals(id)))
+            .map(ProcessHubEvent.ChildMoved::to)
+            .containsExactly(to, from));
     }
 
     private void awaitDeferral(ChildKey entity) {
