@@ -150,8 +150,8 @@ public final class EntityEvents {
     synchronized void receive(EntityMessage.EntityChanges changes) {
         changes.moves()
             .forEach((move) -> move.keys()
-                .forEach((key) -> publishOnce(new ProcessHubEvent.ChildMoved(key, move.from(), move.to(),
-                        move.epoch(), move.reason(), false, Role.ACTIVE))));
+                .forEach((key) -> publishOnce(new ProcessHubEvent.ChildMoved(key, move.from(), move.to(), move.epoch(),
+                        move.reason(), false, Role.ACTIVE))));
         if (wantsRecords()) {
             changes.records().forEach(this::announce);
         }

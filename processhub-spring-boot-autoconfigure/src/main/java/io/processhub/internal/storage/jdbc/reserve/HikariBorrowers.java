@@ -10,6 +10,8 @@ import com.zaxxer.hikari.pool.HikariPool;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.util.ClassUtils;
@@ -17,6 +19,7 @@ import org.springframework.util.ReflectionUtils;
 
 import io.processhub.internal.storage.jdbc.dialect.Dialects;
 import io.processhub.internal.support.context.ThreadContext;
+import io.processhub.internal.support.logging.EscapingLogger;
 
 /**
  * Tells the {@linkplain Dialects#borrowed dialects} who borrows each connection of a
@@ -28,6 +31,8 @@ import io.processhub.internal.support.context.ThreadContext;
  * detector, which the pool never replaces, unlike the adapter of its metrics.
  */
 final class HikariBorrowers implements MethodInterceptor {
+
+    private static final Logger log = EscapingLogger.of(HikariBorrowers.class);
 
     private final HikariDataSource pool;
 
@@ -41,19 +46,27 @@ final class HikariBorrowers implements MethodInterceptor {
     }
 
     /**
-     * Observe a pool that has started, unless that has been done.
+     * Observe a pool that has started, unless that has been done. This is impossible if
+     * Hikari's class loader lacks Spring, as that of a servlet container does. Each
+     * transaction then sets its own idle limit, as with other pools.
      * @throws RuntimeException if this version of Hikari lacks the members
      */
     static synchronized void observe(HikariDataSource pool) {
         Field detector = field(HikariPool.class, "leakTaskFactory");
         Object target = Objects.requireNonNull(ReflectionUtils.getField(detector, pool.getHikariPoolMXBean()));
-        if (!AopUtils.isAopProxy(target)) {
+        if (AopUtils.isAopProxy(target)) {
+            return;
+        }
+        try {
             ProxyFactory proxy = new ProxyFactory(target);
             proxy.addAdvice(new HikariBorrowers(pool));
             proxy.setFrozen(true);
             // Only a subclass in Hikari's class loader overrides package-private methods.
             ReflectionUtils.setField(detector, pool.getHikariPoolMXBean(),
                     proxy.getProxy(HikariPool.class.getClassLoader()));
+        }
+        catch (AopConfigException ex) {
+            log.debug("Failed to observe the borrowers of the pool {}.", pool.getPoolName(), ex);
         }
     }
 
