@@ -21,8 +21,8 @@ class ReportsClusterTest {
     void reportIsSentAtTwo() {
         TestClock clock = new TestClock(Instant.parse("2027-01-10T01:59:00Z"));
         try (ClusterTestKit cluster = ClusterTestKit.of(ReportsApplication.class).clock(clock).start(1)) {
-            TestMember member = cluster.awaitRunning("@schedule/nightly-report");
             clock.advance(Duration.ofMinutes(1));
+            TestMember member = cluster.awaitRunning("@schedule/nightly-report");
             await().untilAsserted(() -> assertThat(member.bean(ReportsApplication.class).sent()).hasSize(1));
         }
     }

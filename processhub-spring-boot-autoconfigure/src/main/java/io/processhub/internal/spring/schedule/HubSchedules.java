@@ -30,7 +30,9 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
@@ -43,10 +45,13 @@ import org.springframework.util.ClassUtils;
  * each schedule with its hub. This happens when all singletons exist, because only then
  * are the classes behind their declared types known.
  */
-public final class HubSchedules implements SmartInitializingSingleton, DisposableBean, ScheduledTaskHolder {
+public final class HubSchedules implements SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent>,
+        DisposableBean, ScheduledTaskHolder {
 
     /** Has the name of the annotation, because the manual mentions this logger. */
     private static final Logger log = EscapingLogger.of(HubScheduled.class);
+
+    private final ConfigurableApplicationContext context;
 
     private final ConfigurableListableBeanFactory beans;
 
@@ -62,6 +67,7 @@ public final class HubSchedules implements SmartInitializingSingleton, Disposabl
         .blocking();
 
     HubSchedules(ConfigurableApplicationContext context, ObjectProvider<HubParts> hubs, ObjectProvider<Clock> clock) {
+        this.context = context;
         this.beans = context.getBeanFactory();
         this.hubs = hubs;
         this.clock = clock;
@@ -107,6 +113,18 @@ public final class HubSchedules implements SmartInitializingSingleton, Disposabl
         if (!entries().isEmpty()) {
             this.progress.start(Scheduler.WATCHDOG);
         }
+    }
+
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+        if (event.getApplicationContext() == this.context) {
+            stats().forEach(ScheduleStats::applicationStarted);
+        }
+    }
+
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
     }
 
     @Override

@@ -57,11 +57,8 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
 
     private final int maxStateSize;
 
-    /**
-     * When a schedule without a stored state begins. It is read before the child is
-     * reported as running, so that a test may advance its clock from then on.
-     */
-    private final Instant createdAt;
+    /** When the schedule begins if it has no stored state. */
+    private final Instant beginning;
 
     private final AtomicReference<@Nullable Instant> triggeredAt = new AtomicReference<>();
 
@@ -80,7 +77,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         this.stats = entry.stats();
         this.unconfirmed = entry.unconfirmed();
         this.clock = schedules.clock();
-        this.createdAt = this.clock.instant();
+        this.beginning = this.stats.beginning();
         this.beans = beans;
         this.maxStateSize = entry.hub().hub().maxStateSize();
     }
@@ -181,6 +178,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         child.saveAndWait(next);
         this.savedAt = this.clock.instant();
         this.state = next;
+        this.stats.markEstablished();
         this.stats.update(next);
     }
 
@@ -265,7 +263,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
     @Override
     public ScheduleState exportState() {
         return Objects.requireNonNullElseGet(this.state,
-                () -> ScheduleState.of(null, this.schedule.timetable(), this.createdAt));
+                () -> ScheduleState.of(null, this.schedule.timetable(), this.beginning));
     }
 
     @Override

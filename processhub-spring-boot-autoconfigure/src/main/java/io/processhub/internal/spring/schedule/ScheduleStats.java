@@ -58,6 +58,13 @@ public final class ScheduleStats {
 
     private volatile boolean running;
 
+    private volatile @Nullable Instant applicationStartedAt;
+
+    /**
+     * Whether this member has stored the schedule, or has seen it paused or elsewhere.
+     */
+    private volatile boolean established;
+
     ScheduleStats(String hubId, String name, LocalHub hub, InstantSource clock) {
         this.hubId = hubId;
         this.name = name;
@@ -72,6 +79,24 @@ public final class ScheduleStats {
 
     public String name() {
         return this.name;
+    }
+
+    void applicationStarted() {
+        this.applicationStartedAt = this.clock.instant();
+    }
+
+    void markEstablished() {
+        this.established = true;
+    }
+
+    /**
+     * Return when the schedule begins if it has no stored state. A new one begins with
+     * the application, however late its child is created. One whose state was deleted or
+     * lost begins now, so that it does not repeat its runs.
+     */
+    Instant beginning() {
+        Instant started = this.applicationStartedAt;
+        return (started != null && !this.established) ? started : this.clock.instant();
     }
 
     void update(ScheduleState state) {
@@ -110,6 +135,9 @@ public final class ScheduleStats {
 
     /** Report a schedule that is due and does not run. Called every few seconds. */
     void checkProgress() {
+        if (this.hub.isAlive() && this.hub.registry().find(key()).filter(this::isPausedOrElsewhere).isPresent()) {
+            markEstablished();
+        }
         boolean waiting = !this.progressed && !this.running && this.hub.isAlive() && this.hub.quorum().held()
                 && overdue().isPositive();
         this.progressed = false;
@@ -126,6 +154,11 @@ public final class ScheduleStats {
         else {
             this.stall.continues(this.hub.inspector().vitals().writes().problem());
         }
+    }
+
+    private boolean isPausedOrElsewhere(ChildRecord record) {
+        return record.isPaused()
+                || record.active().filter((claim) -> !claim.member().equals(this.hub.localMember().id())).isPresent();
     }
 
     CodeOwner codeOwner() {

@@ -1,15 +1,23 @@
 package io.processhub.internal.spring.schedule;
 
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.processhub.ChildSpec;
 import io.processhub.HubScheduled;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.ScheduledRun;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
+import io.processhub.test.TestClock;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -17,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -99,6 +108,22 @@ class ScheduleStartupClusterTest {
         }
     }
 
+    @Test
+    void newScheduleCountsFromTheStartOfTheApplicationUnlessItsStateWasDeleted() {
+        try (ConfigurableApplicationContext context = start(LateChild.class)) {
+            LateChild application = context.getBean(LateChild.class);
+            ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
+            LateChild.clock.advance(Duration.ofMinutes(1));
+            application.mayCreate.complete(null);
+            Jobs.awaitNext(hub, "job", "12:02");
+            assertThat(application.runs).containsExactly(Instant.parse("2027-01-10T12:01:00Z"));
+
+            hub.stop("@schedule/job").join();
+            Jobs.awaitNext(hub, "job", "12:02");
+            assertThat(application.runs).hasSize(1);
+        }
+    }
+
     @PlainApplication
     static class Application {
 
@@ -113,6 +138,35 @@ class ScheduleStartupClusterTest {
 
         @HubScheduled(name = "other", fixedDelay = "1h")
         void other() {
+        }
+
+    }
+
+    /** Delays the creation of the schedule's child. */
+    static class LateChild implements InstantiationAwareBeanPostProcessor {
+
+        static final TestClock clock = new TestClock(Instant.parse("2027-01-10T12:00:30Z"));
+
+        final CompletableFuture<Void> mayCreate = new CompletableFuture<>();
+
+        final List<Instant> runs = new CopyOnWriteArrayList<>();
+
+        @Bean
+        static Clock clock() {
+            return clock;
+        }
+
+        @Override
+        public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String name) {
+            if (type == ScheduleChild.class) {
+                this.mayCreate.join();
+            }
+            return null;
+        }
+
+        @HubScheduled(name = "job", cron = "0 * * * * *", zone = "UTC")
+        void run(ScheduledRun run) {
+            this.runs.add(run.scheduledTime());
         }
 
     }
