@@ -195,9 +195,12 @@ public interface HubChildOperations {
 
     /**
      * Restart all replicas of a child, even if it is parked, and reset its failure count.
-     * This method returns immediately.
+     * This method does not wait for the restart. For an entity, it waits until that
+     * entity's member has accepted the request.
      * @throws IllegalArgumentException if the child does not exist, is paused, or has no
      * member
+     * @throws ChildCallException if an entity's member does not respond in time; the
+     * restart may still take effect
      */
     void restart(String id);
 

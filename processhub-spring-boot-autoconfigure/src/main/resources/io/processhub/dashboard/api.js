@@ -80,7 +80,7 @@ async function explainTimeout(error, hub) {
   if (!summary) {
     return error;
   }
-  const cause = unreachable(summary).length > 0 ? `its database, or for ${unreachable(summary).map(({ name }) => name).join(" or ")}` : "its database or for another member";
+  const cause = [summary.messages && "its database", unreachable(summary).map(({ name }) => name).join(" or ") || "another member"].filter(Boolean).join(" or for ");
   return new RequestError("late", `The data has not arrived within ${READ_TIMEOUT / 1000} s. The member that serves this page is running, but is waiting for ${cause}.`);
 }
 

@@ -90,7 +90,7 @@ const replicas = (summary, child) => child.replicas?.length > 0 && table([
     replica.lastHeartbeat && h("small", { class: "heartbeat" }, "Last heartbeat ", relativeTime(replica.lastHeartbeat)),
     replica !== mainReplica(child) && replica.error && h("code", { class: "error" }, replica.error)]],
   ["Epoch", (replica) => String(replica.epoch)],
-  ["Restarts", (replica) => String(replica.restarts ?? 0)],
+  ["Restarts", (replica) => (replicaState(summary, replica) === "UNREACHABLE" ? "Unknown" : String(replica.restarts ?? 0))],
 ], child.replicas, (replica) => replica.member);
 
 function livePage(context, { child, moves, state, progress }) {

@@ -39,7 +39,7 @@ function erasureNotice(erasure) {
   const key = erasureKey(erasure);
   const what = id ?? (prefix ? `the prefix ${prefix}` : `the group ${group}`);
   if (isRunning(erasure)) {
-    return notice(key, "info", [`The erasure of ${what} is still running. It keeps deleting while calls or messages arrive.`, elapsed(date(startedAt))]);
+    return notice(key, "info", [`The erasure of ${what} is still running. It keeps trying while calls or messages arrive, or while a member or the database does not respond.`, elapsed(date(startedAt))]);
   }
   return notice(key, failure ? "bad" : "good", failure ?? `The erasure of ${what} is complete. Erased ${erased(counts)}.`, () => dismissed.add(key));
 }

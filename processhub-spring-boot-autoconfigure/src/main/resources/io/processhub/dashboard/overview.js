@@ -35,8 +35,8 @@ const countMessages = (value, noun) => `${value >= MAX_COUNT ? "At least " : ""}
 function describeUnreachable({ active, standby, silentSeconds }) {
   const held = `${children(active)}${standby > 0 ? ` and ${count(standby, "standby")}` : ""}`;
   return silentSeconds
-    ? `It has not responded for ${duration(silentSeconds * 1000)}, so the state of its ${held} is unknown. Other members take over only once it is removed `
-      + "from the cluster. If that does not happen and it does not recover, end its process."
+    ? `It has not responded for ${duration(silentSeconds * 1000)}, so the state of its ${held} is unknown. Other members take over once it is removed `
+      + "from the cluster. That is automatic if a partition tolerance strategy is set. Otherwise, end its process unless it recovers."
     : `It holds ${held}, which other members take over once it is confirmed to be down.`;
 }
 

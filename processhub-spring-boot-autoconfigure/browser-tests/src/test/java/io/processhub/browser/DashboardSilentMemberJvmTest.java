@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -219,6 +220,42 @@ class DashboardSilentMemberJvmTest {
         this.jvm.resume();
 
         await().atMost(BrowserPage.TIMEOUT).until(() -> !isOnThird(hub().find(held.getLast()).orElseThrow()));
+    }
+
+    @Test
+    void stoppedChildOfTheSilentMemberIsNotShownAsEnded() throws Exception {
+        start();
+        List<String> held = hub().children().stream().filter(this::isOnThird).map((row) -> row.key().value()).toList();
+        freezeUntilNamed("no strategy");
+
+        // Only some of these removals reach the registry without the silent member.
+        held.forEach(hub()::stop);
+        String id = await().atMost(BrowserPage.TIMEOUT)
+            .until(() -> held.stream().filter((child) -> hub().find(child).isEmpty()).findFirst(), Optional::isPresent)
+            .orElseThrow();
+
+        open("child?id=" + id);
+        this.page.awaitText("#why", "it is unknown whether it has ended");
+        assertThat(this.page.text(".title .pill")).isEqualTo("Unknown");
+        assertThat(this.members.getFirst().get(HUB + "/ended?id=" + id).statusCode()).isEqualTo(503);
+        assertThat(get(HUB + "/children?state=unreachable")).contains('"' + id + '"');
+
+        this.jvm.resume();
+
+        this.page.awaitText("#ended", "Stopped by");
+    }
+
+    @Test
+    void statesInTheSilentMembersMemoryAreUnavailable() throws Exception {
+        start("processhub.durability.store=none");
+        activateWalletOnThird();
+        freezeUntilNamed("no database");
+
+        open("entities");
+
+        this.page.awaitText("#banner", "is waiting for " + this.third.name());
+        assertThat(get(HUB + "/entities?type=wallet")).contains("in the memory of " + this.third.id().value())
+            .doesNotContain("Exception");
     }
 
     private void freezeUntilNamed(String setup) throws IOException {

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.cluster.transport.Cluster;
@@ -182,6 +183,15 @@ public final class HubInspector {
     public List<Member> respondingMembers() {
         Map<String, Duration> silent = this.cluster.silentNodes();
         return run().view().members().stream().filter((member) -> !silent.containsKey(member.node())).toList();
+    }
+
+    /**
+     * Return the members that have a claim on a child, even a stopped one, or on an
+     * entity's range.
+     */
+    public List<MemberId> claimantsOf(ChildKey key) {
+        ChildRecord row = run().member().locator().recordOf(key);
+        return (row != null) ? row.claims().stream().map(Claim::member).toList() : List.of();
     }
 
     /** Return the only member that can know whether an entity is active. */

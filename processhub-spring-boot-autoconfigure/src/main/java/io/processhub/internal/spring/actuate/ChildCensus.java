@@ -93,12 +93,12 @@ public final class ChildCensus {
     }
 
     private void add(ChildRecord row, int count) {
-        List<Claim> claims = ChildStates.replicas(row);
+        List<Claim> claims = this.names.replicas(row);
         if (row.isRemoved() && claims.isEmpty()) {
             return;
         }
         String id = row.key().value();
-        Claim main = ChildStates.mainReplica(row);
+        Claim main = this.names.mainReplica(row);
         for (Claim claim : claims) {
             ((claim.role() == Role.ACTIVE) ? this.active : this.standby).merge(claim.member(), count, Integer::sum);
             if (!this.names.visible().contains(claim.member())) {

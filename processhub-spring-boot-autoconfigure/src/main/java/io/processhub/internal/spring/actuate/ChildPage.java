@@ -72,7 +72,7 @@ public record ChildPage(List<Row> children, @Nullable String next, List<String> 
 
     /**
      * Find the registry record of a child. A child that has been stopped is still found
-     * if it is stuck, that is, if it keeps running after its grace period.
+     * while it {@linkplain ChildStates#exists may be running}.
      * @throws RejectedRequestException if it is unknown whether an entity is active
      */
     public static Optional<ChildRecord> find(OperatedHub hub, ChildKey key) {
@@ -89,11 +89,7 @@ public record ChildPage(List<Row> children, @Nullable String next, List<String> 
 
     static Optional<ChildRecord> find(OperatedHub hub, ChildKey key, EntityLookups entities) {
         return (EntityKeys.isEntity(key) ? entities.find(key) : Optional.ofNullable(hub.hub().registry().row(key)))
-            .filter((row) -> !row.isRemoved() || isStuck(row));
-    }
-
-    private static boolean isStuck(ChildRecord row) {
-        return row.claims().stream().anyMatch((claim) -> claim.state() == Claim.State.STUCK);
+            .filter(ChildStates.seenBy(hub.hub())::exists);
     }
 
     private static boolean isUnknown(String given, OperatedHub hub) {
@@ -105,8 +101,8 @@ public record ChildPage(List<Row> children, @Nullable String next, List<String> 
         Role role = query.roleFilter();
         String after = query.afterOrFirst();
         String search = (query.search() != null) ? query.search().toLowerCase(Locale.ROOT) : null;
-        Predicate<ChildRecord> matches = (row) -> row.key().value().compareTo(after) > 0
-                && (!row.isRemoved() || isStuck(row)) && matches(row, query.member(), state, role, states)
+        Predicate<ChildRecord> matches = (row) -> row.key().value().compareTo(after) > 0 && states.exists(row)
+                && matches(row, query.member(), state, role, states)
                 && (query.type() == null || query.type().equals(row.spec().type()))
                 && (search == null || row.key().value().toLowerCase(Locale.ROOT).contains(search));
         StatusOverlayRegistry registry = hub.hub().registry();
@@ -142,7 +138,7 @@ public record ChildPage(List<Row> children, @Nullable String next, List<String> 
      */
     static boolean matches(ChildRecord row, @Nullable String member, @Nullable String state, @Nullable Role role,
             ChildStates states) {
-        List<Claim> replicas = ChildStates.replicas(row)
+        List<Claim> replicas = states.replicas(row)
             .stream()
             .filter((claim) -> role == null || claim.role() == role)
             .toList();

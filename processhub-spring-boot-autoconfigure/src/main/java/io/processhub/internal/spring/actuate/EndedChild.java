@@ -1,5 +1,7 @@
 package io.processhub.internal.spring.actuate;
 
+import java.util.List;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.processhub.ChildEnding;
 import io.processhub.ChildError;
@@ -32,6 +34,11 @@ public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @N
 
     /** Return how a child ended, or reject the request if that is unknown. */
     public static EndedChild find(OperatedHub hub, ChildKey key, SanitizedValues values) {
+        List<String> silent = hub.silentHolders(List.of(key));
+        if (!silent.isEmpty()) {
+            throw new RejectedRequestException(RejectedRequestException.UNAVAILABLE, "It is unknown whether child '"
+                    + key + "' has ended, because " + String.join(", ", silent) + " does not respond.");
+        }
         return HubActions.await(hub.hub().ended(key))
             .map((ending) -> of(ending).sanitize(values))
             .orElseThrow(() -> RejectedRequestException

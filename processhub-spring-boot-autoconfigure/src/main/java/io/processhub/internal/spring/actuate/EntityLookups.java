@@ -90,6 +90,9 @@ final class EntityLookups {
     }
 
     String describeUnknown(ChildKey key) {
+        if (!this.hub.isAlive()) {
+            return "It is unknown whether the entity is active, because the hub is not running on this member.";
+        }
         return "It is unknown whether the entity is active, because its member "
                 + this.hub.inspector().holderOf(key).address() + " does not respond.";
     }

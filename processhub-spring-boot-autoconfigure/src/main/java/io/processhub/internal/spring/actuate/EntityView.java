@@ -46,10 +46,8 @@ public record EntityView(String type, String id, @Nullable Boolean active, @Null
     }
 
     public static Page list(OperatedHub hub, Query query, SanitizedValues values) {
-        StateReader.Page page = hub.hub()
-            .states()
-            .list(requireType(hub, query.type()), Objects.toString(query.prefix(), ""), query.after(),
-                    query.pageSize());
+        StateReader.Page page = hub.readStates((states) -> states.list(requireType(hub, query.type()),
+                Objects.toString(query.prefix(), ""), query.after(), query.pageSize()));
         Map<ChildKey, Optional<ChildRecord>> active = new EntityLookups(hub.hub())
             .find(page.entities().stream().map(EntityCatalog.Listed::key).toList());
         return new Page(page.entities().stream().map((entity) -> of(hub, entity, active, values, false)).toList(),

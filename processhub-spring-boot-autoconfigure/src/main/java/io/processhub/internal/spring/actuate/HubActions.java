@@ -180,7 +180,7 @@ public final class HubActions {
         if (!errors.isEmpty()) {
             throw new RejectedRequestException(status(errors.getFirst()),
                     errors.size() + " of " + (errors.size() + result.updated().size()) + " children could not be "
-                            + (paused ? "paused" : "resumed") + ". First error: " + errors.getFirst().message());
+                            + (paused ? "paused" : "resumed") + ". First error: " + describe(errors.getFirst()));
         }
         if (result.updated().isEmpty() && result.errors().stream().noneMatch(HubActions::isStillPaused)) {
             throw RejectedRequestException.notFound(
@@ -235,7 +235,18 @@ public final class HubActions {
             throw new IllegalArgumentException(error.message());
         }
         throw (error instanceof ChildError.NotFound) ? EndedChild.notFound(this.hub, error.key())
-                : new RejectedRequestException(status(error), error.message());
+                : new RejectedRequestException(status(error), describe(error));
+    }
+
+    /** The message of a timeout is worded for callers of the Java API. */
+    private String describe(ChildError error) {
+        if (!(error instanceof ChildError.TimedOut timeout)) {
+            return error.message();
+        }
+        List<String> silent = this.hub.silentMembers();
+        return "child '" + timeout.key() + "': timed out waiting for " + timeout.waitedFor() + ". "
+                + (silent.isEmpty() ? "" : String.join(", ", silent) + " does not respond. ")
+                + "The action may still take effect, so check the child's state.";
     }
 
     private static int status(ChildError error) {

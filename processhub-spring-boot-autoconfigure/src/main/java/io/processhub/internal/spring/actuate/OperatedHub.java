@@ -6,13 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.MemberId;
+import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.core.key.EntityKeys;
+import io.processhub.internal.execution.query.StateReader;
 import io.processhub.internal.member.hub.HubInspector;
 import io.processhub.internal.member.hub.HubParts;
 import io.processhub.internal.member.hub.LocalHub;
@@ -91,8 +94,24 @@ public final class OperatedHub {
      * Return what is stored for a child, or {@code null} if it is not a stored entity.
      */
     EntityCatalog.@Nullable Listed storedEntity(ChildKey key) {
-        EntityCatalog.Listed stored = EntityKeys.isEntity(key) ? this.hub.states().find(key) : null;
+        EntityCatalog.Listed stored = EntityKeys.isEntity(key) ? readStates((states) -> states.find(key)) : null;
         return (stored != null && (stored.state() != null || stored.alarm() != null)) ? stored : null;
+    }
+
+    /** Read stored states. Those in memory are spread over all members. */
+    <T extends @Nullable Object> T readStates(Function<StateReader, T> query) {
+        try {
+            return query.apply(this.hub.states());
+        }
+        catch (ProcessHubException ex) {
+            List<String> silent = silentMembers();
+            if (silent.isEmpty() || this.hub.messages().database() != null) {
+                throw ex;
+            }
+            throw new RejectedRequestException(RejectedRequestException.UNAVAILABLE,
+                    "The stored entities could not be read, so nothing was changed. Some of them are in the memory of "
+                            + String.join(", ", silent) + ", which does not respond.");
+        }
     }
 
     /** Return the IDs of the members that are in the hub, but are silent. */
@@ -106,9 +125,7 @@ public final class OperatedHub {
         return inspector.silentMembers()
             .keySet()
             .stream()
-            .filter((member) -> keys.stream()
-                .flatMap((key) -> inspector.placementOf(key).stream())
-                .anyMatch((row) -> row.claimOf(member) != null))
+            .filter((member) -> keys.stream().anyMatch((key) -> inspector.claimantsOf(key).contains(member)))
             .map(MemberId::value)
             .toList();
     }

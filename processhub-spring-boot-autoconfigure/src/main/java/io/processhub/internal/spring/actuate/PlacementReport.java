@@ -56,6 +56,11 @@ final class PlacementReport {
     }
 
     String why(ChildRecord row, List<MemberId> owners, SanitizedValues values) {
+        List<MemberId> unknown = row.claims().stream().map(Claim::member).filter(this.silent::contains).toList();
+        if (row.isRemoved() && !unknown.isEmpty()) {
+            return "The child was stopped, but it is unknown whether it has ended, because " + names(unknown)
+                    + " does not respond.";
+        }
         if (row.isRemoved()) {
             return "The child was stopped but is still running on "
                     + names(row.claims().stream().map(Claim::member).toList())

@@ -59,7 +59,7 @@ record ExpectedFailover(Duration killed, Duration cutOff, Duration cutOffWithMas
     /** Describe the estimate for the log and for Actuator. */
     String text() {
         String text = "failover takes about " + seconds(this.killed) + " if a member is killed, "
-                + ((this.cutOff.compareTo(HazelcastHeartbeat.NEVER) >= 0) ? "and a paused member keeps its children"
+                + ((this.cutOff.compareTo(HazelcastHeartbeat.NEVER) >= 0) ? "and a silent member keeps its children"
                         : seconds(this.cutOff) + " if it is disconnected");
         return this.cutOffWithMaster.equals(this.cutOff) ? text
                 : text + " (" + seconds(this.cutOffWithMaster) + " if the oldest member is disconnected too)";

@@ -54,7 +54,7 @@ class ChildPageTest {
     private static List<String> filtersOf(ChildRecord row, Set<MemberId> visible, @Nullable Role role) {
         return Query.states()
             .stream()
-            .filter((state) -> ChildPage.matches(row, null, state, role, new ChildStates(visible)))
+            .filter((state) -> ChildPage.matches(row, null, state, role, new ChildStates(visible, Set.of())))
             .toList();
     }
 
