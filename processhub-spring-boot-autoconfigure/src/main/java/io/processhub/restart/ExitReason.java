@@ -16,7 +16,8 @@ public sealed interface ExitReason {
      *
      * @param error the type and message of the exception
      * @param unreadable whether the child could not start because its stored arguments or
-     * state could not be read. Even a temporary child then gets another attempt.
+     * state could not be read, or its state could not be saved. Even a temporary child
+     * then gets another attempt.
      */
     record Failed(String error, boolean unreadable) implements ExitReason {
 

@@ -5,9 +5,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildSpec;
+import io.processhub.ChildStateException;
 import io.processhub.ChildStateException;
 import io.processhub.Claim;
 import io.processhub.Handover;
@@ -70,6 +72,8 @@ public final class ActingClaim {
 
     private final Consumer<Claim> onClaimApplied;
 
+    private final Predicate<ChildStateException> failsAfterRejectedSave;
+
     /**
      * The lock for passing state to the bean. It is held while waiting for the state
      * store.
@@ -105,9 +109,10 @@ public final class ActingClaim {
      * @param onClaimApplied called with a new claim once it has taken effect; must not
      * block
      * @param deleted ends the instance of a deleted entity
+     * @param failsAfterRejectedSave see {@link HandoverBinding}
      */
     ActingClaim(Effect.StartChild start, ChildHost host, ExecutionState executionState, Consumer<Claim> onClaimApplied,
-            Runnable deleted) {
+            Runnable deleted, Predicate<ChildStateException> failsAfterRejectedSave) {
         this.spec = start.spec();
         this.resumed = start.resumed();
         this.stoppedAt = start.stoppedAt();
@@ -116,6 +121,7 @@ public final class ActingClaim {
         this.host = host;
         this.executionState = executionState;
         this.onClaimApplied = onClaimApplied;
+        this.failsAfterRejectedSave = failsAfterRejectedSave;
         this.latest = start.claim();
 
         this.child = new StateBinding.Child(host.member().hubId(), this.spec.key(), this.spec.type(),
@@ -147,7 +153,8 @@ public final class ActingClaim {
             return bound;
         }
         return switch (instance.bean()) {
-            case Handover<?> _ -> new HandoverBinding(this.child, source.load(false), instance, this.executionState);
+            case Handover<?> _ -> new HandoverBinding(this.child, source.load(false), instance, this.executionState,
+                    this.failsAfterRejectedSave);
             case AlarmListener _ -> new AlarmBinding(this.child, source.load(false));
             default -> new StateBinding(this.child, this.executionState::holdsClaim, this.executionState::mayBeFenced);
         };

@@ -46,9 +46,23 @@ final class ExitReasons {
 
     /** Record a failure outside the main thread, unless the child is ending anyway. */
     void recordFailure(Throwable cause) {
-        if (!hasFailed() && !this.child.executionState().hasToEnd() && !isShuttingDown()) {
+        if (mayFail()) {
             this.failure = failed(cause);
         }
+    }
+
+    /**
+     * Record that a save was rejected, unless the child is ending anyway. Even a
+     * temporary child is restarted, because removing it would delete its stored state.
+     */
+    void recordRejectedSave(ChildStateException cause) {
+        if (mayFail()) {
+            this.failure = new ExitReason.Failed(failed(cause).error(), true);
+        }
+    }
+
+    private boolean mayFail() {
+        return !hasFailed() && !this.child.executionState().hasToEnd() && !isShuttingDown();
     }
 
     /**

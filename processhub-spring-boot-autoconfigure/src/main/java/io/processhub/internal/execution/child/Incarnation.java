@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.ChildStateException;
 import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.RoleAware;
@@ -116,7 +117,7 @@ public final class Incarnation implements TimedChild {
         this.executionState = new ExecutionState(host.lease(), threads(name).newThread(new MainThread(this)),
                 this::restart);
         this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied,
-                () -> retirement().retire(true));
+                () -> retirement().retire(true), this::failsAfterRejectedSave);
         Duration heartbeatTimeout = host.types().heartbeatTimeout(type());
         this.heartbeats = (heartbeatTimeout != null) ? new HeartbeatWatch(this, heartbeatTimeout) : null;
         this.context = new IncarnationContext(start, this.executionState, this.acting, this.work,
@@ -252,6 +253,19 @@ public final class Incarnation implements TimedChild {
     public void timeOut() {
         this.exitReasons.recordSilence();
         restart();
+    }
+
+    /**
+     * Let the child fail, because its next instance would probably repeat the save at
+     * once. A call, message or alarm fails by itself, and must not delay the next one.
+     * @return whether the child has failed
+     */
+    private boolean failsAfterRejectedSave(ChildStateException cause) {
+        if (idleTimeout() == null && (!ChildIdentity.isInCall() || ChildIdentity.runsCallback())) {
+            this.exitReasons.recordRejectedSave(cause);
+            restart();
+        }
+        return hasFailed();
     }
 
     /** Return whether the child has failed outside its main thread. */

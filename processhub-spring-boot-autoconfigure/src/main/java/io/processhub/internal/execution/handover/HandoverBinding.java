@@ -1,6 +1,7 @@
 package io.processhub.internal.execution.handover;
 
 import java.time.Duration;
+import java.util.function.Predicate;
 
 import io.processhub.ChildStateException;
 import io.processhub.Handover;
@@ -31,8 +32,17 @@ public final class HandoverBinding extends AlarmBinding {
 
     private final boolean hasRun;
 
-    public HandoverBinding(Child child, ChildState state, ChildTypes.Instance built, StateOwner owner) {
+    private final Predicate<ChildStateException> failsAfterRejectedSave;
+
+    /**
+     * Create a binding.
+     * @param failsAfterRejectedSave lets the child fail if the saving thread calls for
+     * that, and returns whether it has failed
+     */
+    public HandoverBinding(Child child, ChildState state, ChildTypes.Instance built, StateOwner owner,
+            Predicate<ChildStateException> failsAfterRejectedSave) {
         super(child, state);
+        this.failsAfterRejectedSave = failsAfterRejectedSave;
         this.owner = owner;
         this.hasRun = built.hasRun();
         this.bean = new StatefulBean(key(), built, child.checkpoints().bytes(), limit(), owner);
@@ -104,8 +114,11 @@ public final class HandoverBinding extends AlarmBinding {
         }
         catch (ChildStateException ex) {
             child().checkpoints().refused();
-            if (confirmed) {
-                // The bean's fields probably contain the change that could not be saved.
+            // The bean's fields probably contain the change that could not be saved.
+            if (confirmed && this.failsAfterRejectedSave.test(ex)) {
+                state().abandonAfterFailure();
+            }
+            else if (confirmed) {
                 state().abandon(String.valueOf(ex.getMessage()));
             }
             throw ex;

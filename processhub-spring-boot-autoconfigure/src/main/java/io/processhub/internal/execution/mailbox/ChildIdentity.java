@@ -71,6 +71,12 @@ public final class ChildIdentity implements ThreadContext.Identity, ExecutionMon
         return current != null && current.call != null;
     }
 
+    /** Return whether the current thread executes a callback of a client library. */
+    public static boolean runsCallback() {
+        ChildIdentity current = current();
+        return current != null && current.isInCallback();
+    }
+
     /** Return the child whose code the current thread runs, if any. */
     public static @Nullable ChildKey currentKey() {
         ChildIdentity current = current();

@@ -67,6 +67,9 @@ public final class ChildState {
 
     private volatile boolean abandoned;
 
+    /** Whether {@link #abandon} has been called, which requests a higher epoch. */
+    private boolean renewing;
+
     private volatile Access access = Access.OPEN;
 
     private volatile boolean superseded;
@@ -410,8 +413,19 @@ public final class ChildState {
         }
     }
 
+    /**
+     * Reject further changes of an instance that has failed. Its restart policy applies,
+     * so it keeps its epoch unless it ends with an unconfirmed write. A new epoch would
+     * reset the backoff.
+     */
+    public void abandonAfterFailure() {
+        this.owner.fence();
+        this.abandoned = true;
+    }
+
     private synchronized boolean markAbandoned() {
-        boolean first = !this.abandoned;
+        boolean first = !this.renewing;
+        this.renewing = true;
         this.abandoned = true;
         return first;
     }

@@ -245,7 +245,7 @@ class ActingClaimTest {
         ActingClaim promotion = new ActingClaim(new Effect.StartChild(SPEC, claim(1, Role.PASSIVE), START_ID),
                 this.host, new ExecutionState(this.host.lease(), Thread.currentThread(), () -> {
                 }), followed::add, () -> {
-                });
+                }, (_) -> false);
         promotion.begin(this.host.types().create(SPEC));
         promotion.end();
         promotion.changeClaim(claim(2, Role.ACTIVE));

@@ -8,16 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
+import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
+import io.processhub.Claim;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.RestartPolicy;
 import io.processhub.StateSerializer;
 import io.processhub.internal.storage.state.HandoverSettings;
 import io.processhub.internal.storage.state.StateSettings;
@@ -85,6 +89,19 @@ class StateContextClusterTest {
             .isThrownBy(() -> journal.write("x".repeat(1_500), Instant.EPOCH))
             .withMessageContaining("state of child 'journal': ")
             .withMessageContaining("(expected: at most 2048, which is processhub.max-state-size)");
+
+        hub.start(ChildSpec.of("large", Oversized.class)
+            .restart(new RestartPolicy(RestartPolicy.Mode.TEMPORARY, 3, Duration.ofHours(1), Oversized.BACKOFF)))
+            .join()
+            .orThrow();
+        await().untilAsserted(
+                () -> assertThat(hub.find("large").flatMap(ChildRecord::active)).hasValueSatisfying((claim) -> {
+                    assertThat(claim.state()).isEqualTo(Claim.State.FAILED);
+                    assertThat(String.valueOf(claim.problem())).contains("parked after 3 restarts", "max-state-size");
+                }));
+        assertThat(Oversized.starts).as("a rejected save of run is a failure").hasSize(4);
+        assertThat(Duration.ofNanos(Oversized.starts.getLast() - Oversized.starts.getFirst()))
+            .isGreaterThanOrEqualTo(Duration.ofMillis(50 + 100 + 200));
     }
 
     @Test
@@ -121,7 +138,7 @@ class StateContextClusterTest {
     }
 
     @PlainApplication
-    @Import({ Journal.class, Ticker.class })
+    @Import({ Journal.class, Oversized.class, Ticker.class })
     static class Application {
 
     }
@@ -171,6 +188,31 @@ class StateContextClusterTest {
         List<Page> pages();
 
         void fail();
+
+    }
+
+    @HubProcess("oversized")
+    static class Oversized implements ChildProcess<Void>, Handover<String> {
+
+        static final RestartPolicy.Backoff BACKOFF = new RestartPolicy.Backoff(Duration.ofMillis(50), 2,
+                Duration.ofSeconds(1), 0);
+
+        static final List<Long> starts = new CopyOnWriteArrayList<>();
+
+        @Override
+        public void run(ChildContext<Void> child) {
+            starts.add(System.nanoTime());
+            child.saveAndWait(exportState());
+        }
+
+        @Override
+        public String exportState() {
+            return "x".repeat(3_000);
+        }
+
+        @Override
+        public void importState(String state) {
+        }
 
     }
 

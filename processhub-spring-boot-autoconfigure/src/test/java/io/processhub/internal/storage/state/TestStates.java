@@ -53,7 +53,7 @@ public final class TestStates {
                 });
         HandoverBinding binding = new HandoverBinding(
                 new StateBinding.Child("hub", claim.key(), "counter", checkpoints, new RepeatedFailures(), () -> {
-                }), loader.load(false), bean, owner);
+                }), loader.load(false), bean, owner, (_) -> false);
         binding.restore();
         return binding;
     }
