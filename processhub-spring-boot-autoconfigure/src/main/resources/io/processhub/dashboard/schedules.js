@@ -8,6 +8,9 @@ import { card, date, duration, empty, fullTime, heading, memberLabel, outcomePil
 
 const errorLine = ({ error }) => error && h("code", { class: "error", title: error }, error);
 
+/** Runs of a few seconds would otherwise all look alike. */
+const runTime = (millis) => (millis >= 1000 && millis < 9950 ? `${(Math.round(millis / 100) / 10).toFixed(1)} s` : duration(millis));
+
 function lastRun({ schedule, running, runs, unavailable, paused }) {
   const run = runs?.[0];
   if (unavailable && !paused) {
@@ -16,7 +19,7 @@ function lastRun({ schedule, running, runs, unavailable, paused }) {
   return [
     running && h("div", {}, pill(paused ? "Started" : "Running", "info"), " ", relativeTime(running.startedAt)),
     run && h("div", {}, outcomePill(run.outcome), " ", relativeTime(run.startedAt),
-      Number.isFinite(run.tookMillis) && h("span", { class: "quiet" }, ` · took ${duration(run.tookMillis)}`)),
+      Number.isFinite(run.tookMillis) && h("span", { class: "quiet" }, ` · took ${runTime(run.tookMillis)}`)),
     run && errorLine(run),
     !running && !run && h("span", { class: "quiet" }, schedule ? "Never" : "Unknown"),
   ];
@@ -41,7 +44,7 @@ const runRows = (summary, runs) => table([
   ["Outcome", (run) => [outcomePill(run.outcome), errorLine(run)], "lead wide"],
   ["Scheduled for", ({ scheduledTime }) => fullTime(scheduledTime)],
   ["Started", ({ startedAt }) => [fullTime(startedAt), h("small", {}, relativeTime(startedAt))]],
-  ["Duration", ({ tookMillis }) => (Number.isFinite(tookMillis) ? duration(tookMillis) : h("span", { class: "quiet" }, "Unknown"))],
+  ["Duration", ({ tookMillis }) => (Number.isFinite(tookMillis) ? runTime(tookMillis) : h("span", { class: "quiet" }, "Unknown"))],
   ["Member", ({ member }) => memberLabel(summary, member)],
 ], runs, ({ scheduledTime, startedAt }) => `${scheduledTime} ${startedAt}`);
 

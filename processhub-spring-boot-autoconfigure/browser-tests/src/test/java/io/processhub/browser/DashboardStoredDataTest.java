@@ -242,7 +242,7 @@ class DashboardStoredDataTest {
             .doesNotContain("s3cret");
         assertThat(this.page.text("#runs [data-label=\"Scheduled for\"]")).matches(".*\\d\\d:\\d\\d:\\d\\d");
         assertThat(this.page.text("#runs [data-label=Started]")).matches(".*\\d\\d:\\d\\d:\\d\\d.*(ago|now)");
-        assertThat(this.page.text("#runs [data-label=Duration]")).matches("\\d+ m?s");
+        assertThat(this.page.text("#runs [data-label=Duration]")).matches("\\d+ ms|\\d\\.\\d s|\\d{2,} s");
         assertThat(this.page.text("#runs [data-label=Member]")).contains(this.shop.hub().localMember().name());
         DashboardRepairTest.inspect(this.page, "schedule-runs");
 

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildStateException;
+import io.processhub.internal.core.key.ScheduleKeys;
 import io.processhub.internal.execution.chain.CodeOwner;
 import io.processhub.internal.execution.chain.Kind;
 import io.processhub.internal.execution.transaction.CurrentWork;
@@ -93,7 +94,9 @@ public final class Callee {
             case Callback callback -> new CallbackExecution(callback, this, child, piece);
             case LocalTask task -> new TaskExecution(task, this, child, piece);
         };
-        if (work.kind() == Kind.HUB_COMMAND || work.kind() == Kind.PASSIVATION) {
+        // A schedule receives only operators' requests, and measures its runs itself.
+        if (work.kind() == Kind.HUB_COMMAND || work.kind() == Kind.PASSIVATION
+                || ScheduleKeys.isSchedule(work.key().value())) {
             execution.run();
         }
         else {

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.core.key.EntityKeys;
+import io.processhub.internal.core.key.ScheduleKeys;
 import io.processhub.internal.core.status.BlockedCode;
 import io.processhub.internal.execution.monitor.ExecutionSettings.OnBlocked;
 import io.processhub.internal.support.context.CodeTimeout;
@@ -212,10 +213,10 @@ public final class ExecutionMonitor {
         String type = EntityKeys.isEntity(watch.key) ? EntityKeys.type(watch.key) : null;
         if (watch.waitsForStore) {
             if (this.failures.isFirst(watch.key, type, "waited for the hub's store", code.stack(), watch.operation)) {
-                log.warn("Child {} has been waiting for {} s for the hub's own read or write for {}. The method is "
+                log.warn("Child {} has been waiting for {} s for {}. The method is "
                         + "not running, so the hub keeps waiting. Check the response time and the connections of "
                         + "the database, or the other members if they store the state.\n" + code.stack(), watch.key,
-                        code.seconds(), watch.operation);
+                        code.seconds(), code.operation());
             }
             return;
         }
@@ -482,9 +483,16 @@ public final class ExecutionMonitor {
             return this.restart != null && ExecutionMonitor.this.settings.onBlocked() != OnBlocked.REPORT;
         }
 
+        private String describeStoreWait() {
+            // The calls of a schedule are the hub's own, so their method means nothing to
+            // users.
+            boolean scheduleCall = this.restart != null && ScheduleKeys.isSchedule(this.key.value());
+            return scheduleCall ? "the hub's own write of the schedule's state"
+                    : "the hub's own read or write for " + this.operation;
+        }
+
         private BlockedCode describe() {
-            return new BlockedCode(this.key.value(),
-                    this.waitsForStore ? "the hub's own read or write for " + this.operation : this.operation,
+            return new BlockedCode(this.key.value(), this.waitsForStore ? describeStoreWait() : this.operation,
                     Duration.ofNanos(ExecutionMonitor.this.clock.nanos() - this.since).toSeconds(),
                     Threads.stack(this.thread));
         }

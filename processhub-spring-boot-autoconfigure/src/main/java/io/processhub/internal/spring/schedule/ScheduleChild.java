@@ -84,12 +84,17 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
 
     @Override
     public void run(ChildContext<Void> child) throws Exception {
-        while (child.isActive()) {
-            Duration pause;
-            try (AutoCloseable _ = child.deferMove()) {
-                pause = step(child);
+        try {
+            while (child.isActive()) {
+                Duration pause;
+                try (AutoCloseable _ = child.deferMove()) {
+                    pause = step(child);
+                }
+                child.sleep(pause);
             }
-            child.sleep(pause);
+        }
+        finally {
+            this.stats.endMeasuring();
         }
     }
 
@@ -228,7 +233,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
     private RunAttempt.Result invokeOnNewThread(Run run, CurrentRun current) throws Throwable {
         AtomicReference<RunAttempt.Result> result = new AtomicReference<>(RunAttempt.Result.DEFERRED);
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-        Threads.virtual(Thread.currentThread().getName() + "/run").runAndWait(ThreadContext.delegate(() -> {
+        Runnable attempts = () -> {
             try (Execution _ = this.stats.begin(run)) {
                 while (result.get() == RunAttempt.Result.DEFERRED) {
                     result.set(new RunAttempt(this.schedule, this.stats.codeOwner()).invoke(this.beans, current,
@@ -238,7 +243,9 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
             catch (Throwable ex) {
                 failure.set(ex);
             }
-        }));
+        };
+        Threads.virtual(Thread.currentThread().getName() + "/run")
+            .runAndWait(ThreadContext.delegate(() -> this.stats.measure(attempts)));
         Throwable thrown = failure.get();
         if (thrown != null) {
             throw thrown;

@@ -16,6 +16,7 @@ import io.processhub.internal.core.key.ScheduleKeys;
 import io.processhub.internal.execution.chain.CodeOwner;
 import io.processhub.internal.execution.chain.Execution;
 import io.processhub.internal.execution.chain.Kind;
+import io.processhub.internal.execution.monitor.BusyChildren;
 import io.processhub.internal.execution.monitor.ExecutionMonitor;
 import io.processhub.internal.member.hub.LocalHub;
 import io.processhub.internal.spring.schedule.ScheduleState.Outcome;
@@ -127,6 +128,16 @@ public final class ScheduleStats {
         }.begin();
     }
 
+    /** Execute a run, and count it for the ranking of the busiest children. */
+    void measure(Runnable run) {
+        this.hub.monitor().busy().measure(new Runs(key()), run);
+    }
+
+    /** Remove the schedule from that ranking, because its child has ended here. */
+    void endMeasuring() {
+        this.hub.monitor().busy().remove(new Runs(key()));
+    }
+
     /** Record that the chain of a run has been left. */
     void ended() {
         this.progressed = true;
@@ -232,6 +243,16 @@ public final class ScheduleStats {
             this.due = now;
         }
         return (since != null && since.isBefore(now)) ? Duration.between(since, now) : Duration.ZERO;
+    }
+
+    /** The runs of a schedule, which have no queue. */
+    private record Runs(ChildKey key) implements BusyChildren.Mailbox {
+
+        @Override
+        public int queued() {
+            return 0;
+        }
+
     }
 
 }

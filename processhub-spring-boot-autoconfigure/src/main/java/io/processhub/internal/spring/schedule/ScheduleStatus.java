@@ -133,7 +133,9 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
             return "The schedule's member is shutting down, and may still be finishing a run";
         }
         return !hub.quorum().held() ? "This member has no quorum"
-                : (failure != null) ? "The schedule has not responded" : "The schedule is starting";
+                : (failure != null)
+                        ? "The schedule has not responded. It may be waiting for its database or its member."
+                        : "The schedule is starting";
     }
 
 }

@@ -38,7 +38,8 @@ class ScheduleOutageClusterTest {
         try (TestDatabase server = TestDatabase.postgres();
                 DatabaseEndpoint network = new DatabaseEndpoint(server.url());
                 TestApplications cluster = TestApplications.withPreset(network.url(),
-                        "processhub.durability.initialize-schema=always", "processhub.save-timeout=1s")) {
+                        "processhub.durability.initialize-schema=always", "processhub.save-timeout=1s",
+                        "processhub.calls.blocked-after=500ms")) {
             ProcessHubTemplate first = cluster.startHub(Application.class);
             Jobs.awaitNext(first, "job", "12:00:02");
             first.pauseMoves();
@@ -48,6 +49,9 @@ class ScheduleOutageClusterTest {
             network.pauseAt("startedAt");
             jobs.clock.advance(Duration.ofSeconds(2));
             await().until(network::isPaused);
+            assertThat(ScheduleStatus.of(first).getFirst().unavailable())
+                .contains("waiting for its database or its member");
+            await().untilAsserted(() -> assertThat(output).contains("for the hub's own write of the schedule's state"));
             Thread.ofPlatform().start(cluster.context(first)::close);
             // The outage outlasts the save timeout, and the write is applied after it.
             await().during(Duration.ofSeconds(3)).until(jobs.executions::isEmpty);

@@ -34,6 +34,8 @@ class ScheduleProblemsClusterTest {
 
     private static final String HEALTH = "/health/processHub/default";
 
+    private static final String BUSIEST = "/processhub/default/busiest";
+
     private static Jobs jobs = new Jobs("2027-01-10T12:00:30Z");
 
     @AutoClose
@@ -74,6 +76,7 @@ class ScheduleProblemsClusterTest {
 
     @Test
     void aRepeatedFailureIsLoggedOnceAndShownUntilARunSucceeds(CapturedOutput output) {
+        assertThat(this.member.get(BUSIEST).list("busiest")).as("status queries are not work").isEmpty();
         ThreadLocal<String> tenant = new InheritableThreadLocal<>();
         List<String> seen = new CopyOnWriteArrayList<>();
         jobs.body = (_) -> {
@@ -84,6 +87,7 @@ class ScheduleProblemsClusterTest {
         jobs.clock.advance(Duration.ofMinutes(20));
         Jobs.awaitNext(this.member.hub(), "job", "12:21");
 
+        assertThat(this.member.get(BUSIEST).text()).contains("@schedule/job");
         assertThat(seen).as("thread-locals that each run has found").hasSize(20).containsOnly("null");
         assertThat(output.getAll()).containsOnlyOnce("IllegalStateException: out of paper");
         assertThat(problems()).contains("12:20:00Z failed", "out of paper");
