@@ -10,7 +10,6 @@ import java.util.function.Predicate;
 import io.processhub.AlarmListener;
 import io.processhub.ChildSpec;
 import io.processhub.ChildStateException;
-import io.processhub.ChildStateException;
 import io.processhub.Claim;
 import io.processhub.Handover;
 import io.processhub.Role;
