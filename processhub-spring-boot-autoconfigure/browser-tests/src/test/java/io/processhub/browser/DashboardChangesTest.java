@@ -77,6 +77,7 @@ class DashboardChangesTest {
 
         assertThat(this.page.text("#members")).contains("Starting").doesNotContain("Cordoned");
 
+        assertThat(hub().members().getLast().labels()).isEmpty();
         String name = hub().members().getLast().name();
         this.page.activate("Cordon " + name);
         this.page.awaitText("#members", "Cordoned");
@@ -84,7 +85,6 @@ class DashboardChangesTest {
         joined.join();
         this.page.activate("Uncordon " + name);
         this.page.awaitCount("#members .pill.good", 2);
-        assertThat(hub().members().getLast().labels()).isEmpty();
     }
 
     @Test

@@ -7,7 +7,8 @@ import io.processhub.Member;
 
 /**
  * Marks the cordon that a member has until its application is ready, so that operators
- * can tell it from their own. No decision depends on the mark.
+ * can tell it from their own. No decision depends on the mark. It travels as a label,
+ * which is removed before an application sees the member.
  */
 public final class StartingMembers {
 
@@ -22,6 +23,11 @@ public final class StartingMembers {
         labels.compute(LABEL, (_, _) -> starting ? "true" : null);
         return new Member(member.id(), member.node(), member.name(), member.weight(), labels, member.status(),
                 member.application(), member.place());
+    }
+
+    /** Return a member with only its own labels. */
+    public static Member unmarked(Member member) {
+        return member.labels().containsKey(LABEL) ? marked(member, false) : member;
     }
 
     public static boolean isStarting(Member member) {

@@ -323,10 +323,12 @@ public final class MembershipHandshake {
         Set<MemberId> here = ids(after);
         after.stream()
             .filter((member) -> !known.contains(member.id()))
-            .forEach((member) -> this.member.publishEvent(new ProcessHubEvent.MemberJoined(member)));
+            .forEach((member) -> this.member
+                .publishEvent(new ProcessHubEvent.MemberJoined(StartingMembers.unmarked(member))));
         before.stream()
             .filter((member) -> !here.contains(member.id()))
-            .forEach((member) -> this.member.publishEvent(new ProcessHubEvent.MemberLeft(member)));
+            .forEach((member) -> this.member
+                .publishEvent(new ProcessHubEvent.MemberLeft(StartingMembers.unmarked(member))));
         this.changed.run();
     }
 

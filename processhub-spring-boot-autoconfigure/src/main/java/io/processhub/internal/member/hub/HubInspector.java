@@ -16,6 +16,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.cluster.transport.Cluster;
 import io.processhub.internal.core.key.ChildTraits;
+import io.processhub.internal.core.membership.StartingMembers;
 import io.processhub.internal.core.protocol.EntityMessage;
 import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.core.status.BusyChild;
@@ -177,6 +178,14 @@ public final class HubInspector {
         Map<MemberId, Duration> silent = new LinkedHashMap<>();
         run().view().members().forEach((member) -> silent.compute(member.id(), (_, _) -> nodes.get(member.node())));
         return silent;
+    }
+
+    /** Return whether a member is cordoned only until its application is ready. */
+    public boolean isStarting(MemberId id) {
+        return run().view()
+            .members()
+            .stream()
+            .anyMatch((member) -> member.id().equals(id) && StartingMembers.isStarting(member));
     }
 
     /** Return the members that are not {@linkplain #silentMembers() silent}. */

@@ -27,6 +27,7 @@ import io.processhub.internal.Ownership;
 import io.processhub.internal.cluster.transport.Cluster;
 import io.processhub.internal.core.key.EntityKeys;
 import io.processhub.internal.core.key.EntityRanges;
+import io.processhub.internal.core.membership.StartingMembers;
 import io.processhub.internal.core.protocol.ErasureMessage;
 import io.processhub.internal.core.protocol.Message.Operate.Operation;
 import io.processhub.internal.core.settings.HubSettings;
@@ -442,12 +443,12 @@ public final class LocalHub implements Hub {
 
     @Override
     public List<Member> members() {
-        return run().view().members();
+        return run().view().members().stream().map(StartingMembers::unmarked).toList();
     }
 
     @Override
     public Member localMember() {
-        return run().member().localMember();
+        return StartingMembers.unmarked(run().member().localMember());
     }
 
     @Override

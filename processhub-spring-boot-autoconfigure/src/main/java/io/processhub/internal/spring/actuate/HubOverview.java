@@ -101,8 +101,9 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
         boolean measured = hub.ownership().distribution().loadSampling() != null;
         return new Members(hub.members()
             .stream()
-            .map((member) -> new MemberRow(member.id().value(), member.name(), MemberStatus.of(member, silent),
-                    member.weight(), member.labels(), member.id().equals(self), held.getOrDefault(member.id(), 0),
+            .map((member) -> new MemberRow(member.id().value(), member.name(),
+                    MemberStatus.of(member, silent, hub.inspector()), member.weight(), member.labels(),
+                    member.id().equals(self), held.getOrDefault(member.id(), 0),
                     measured ? hub.ownership().loads().applyAsDouble(member.id()) : null))
             .toList());
     }
@@ -115,8 +116,9 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
         return new Ring(operated.config().distribution(),
                 hub.members()
                     .stream()
-                    .map((member) -> new Place(member.id().value(), member.weight(), MemberStatus.of(member, silent),
-                            shares.get(member.id()), held.getOrDefault(member.id(), 0)))
+                    .map((member) -> new Place(member.id().value(), member.weight(),
+                            MemberStatus.of(member, silent, hub.inspector()), shares.get(member.id()),
+                            held.getOrDefault(member.id(), 0)))
                     .toList());
     }
 

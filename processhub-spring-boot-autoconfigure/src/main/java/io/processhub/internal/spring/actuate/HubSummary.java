@@ -83,8 +83,9 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         for (Member member : members) {
             ProbationStatus probation = hub.inspector().probations().get(member.id());
             Duration silence = silent.get(member.id());
-            rows.add(new MemberRow(member.id().value(), nameOf(member), MemberStatus.of(member, silent.keySet()),
-                    member.weight(), member.application().version(), member.labels(), census.active(member.id()),
+            rows.add(new MemberRow(member.id().value(), nameOf(member),
+                    MemberStatus.of(member, silent.keySet(), hub.inspector()), member.weight(),
+                    member.application().version(), member.labels(), census.active(member.id()),
                     census.standby(member.id()), (probation != null) ? probation.reason() : null,
                     (silence != null) ? silence.toSeconds() : null));
         }

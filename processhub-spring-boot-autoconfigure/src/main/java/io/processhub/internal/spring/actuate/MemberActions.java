@@ -7,7 +7,6 @@ import java.util.function.Predicate;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.internal.core.membership.StartingMembers;
 import io.processhub.internal.member.hub.LocalHub;
 import io.processhub.internal.member.request.RequestSubmitter;
 import io.processhub.internal.member.request.StatusOverlayRegistry;
@@ -43,7 +42,7 @@ final class MemberActions {
         MemberId target = target();
         this.hub.cordon(target, on);
         awaitConfirmation(target, false,
-                (now) -> !StartingMembers.isStarting(now) && (now.status() == Member.Status.CORDONED) == on);
+                (now) -> !this.hub.inspector().isStarting(target) && (now.status() == Member.Status.CORDONED) == on);
         return Map.of("member", target.value(), "cordoned", on);
     }
 
