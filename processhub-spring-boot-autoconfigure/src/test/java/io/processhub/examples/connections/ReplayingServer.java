@@ -163,7 +163,9 @@ abstract class ReplayingServer implements Upstream {
             this.acceptor = new SocketAcceptor(new ApplicationAdapter() {
                 @Override
                 public void fromAdmin(Message message, SessionID session) throws FieldNotFound {
-                    if (message.getHeader().getString(MsgType.FIELD).equals(MsgType.LOGON)) {
+                    // No event may follow the response to a logout.
+                    String type = message.getHeader().getString(MsgType.FIELD);
+                    if (type.equals(MsgType.LOGON) || type.equals(MsgType.LOGOUT)) {
                         nextSubscription();
                     }
                 }
