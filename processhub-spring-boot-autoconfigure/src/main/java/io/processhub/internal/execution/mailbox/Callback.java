@@ -19,8 +19,6 @@ final class Callback implements MailboxWork {
 
     private final @Nullable Object[] args;
 
-    private final Thread client = Thread.currentThread();
-
     private final boolean fromChild;
 
     private final CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
@@ -28,6 +26,13 @@ final class Callback implements MailboxWork {
     private final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
 
     private volatile Phase phase = Phase.NEW;
+
+    /**
+     * Released when the callback begins. A client can call back from the thread of the
+     * previous callback, and an ended virtual thread still refers to its task, so a burst
+     * would otherwise retain all its callbacks.
+     */
+    private volatile @Nullable Thread client = Thread.currentThread();
 
     /** The progress of a callback, which {@link OpenCallbacks} records. */
     enum Phase {
@@ -67,7 +72,8 @@ final class Callback implements MailboxWork {
         return this.args;
     }
 
-    Thread client() {
+    /** Return the client's thread, or {@code null} once the callback has begun. */
+    @Nullable Thread client() {
         return this.client;
     }
 
@@ -95,6 +101,9 @@ final class Callback implements MailboxWork {
 
     void setPhase(Phase phase) {
         this.phase = phase;
+        if (phase != Phase.QUEUED) {
+            this.client = null;
+        }
     }
 
     @Override

@@ -115,16 +115,20 @@ final class CallbackTimeouts {
     }
 
     private void report(Callback waiting) {
+        Thread client = waiting.client();
+        if (client == null) {
+            return;
+        }
         ExecutionMonitor monitor = this.source.mailbox().executionMonitor();
         Duration blockedAfter = monitor.settings().blockedAfter();
         if (this.blocked == null && this.waited.compareTo(blockedAfter) >= 0) {
             this.blocked = monitor.watchBlocked(waiting.key(),
-                    "its callback " + waiting.method() + ", which has not begun", waiting.client(), this.waited);
+                    "its callback " + waiting.method() + ", which has not begun", client, this.waited);
         }
         Duration limit = Collections.max(List.of(MAX_WAIT, blockedAfter.multipliedBy(2)));
         if (this.waited.compareTo(limit) >= 0) {
             String problem = "The callback " + waiting.method() + " has not begun within " + limit.toSeconds() + " s";
-            String stacks = describe("The client's thread", waiting.client()) + this.source.mailbox()
+            String stacks = describe("The client's thread", client) + this.source.mailbox()
                 .runningThreads()
                 .stream()
                 .map((thread) -> describe("The child's thread", thread))
