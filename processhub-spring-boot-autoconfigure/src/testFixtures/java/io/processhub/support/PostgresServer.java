@@ -135,11 +135,12 @@ public final class PostgresServer extends DatabaseServer {
     }
 
     /**
-     * Restore the backup in one transaction, which can lose a deadlock with the clients.
+     * Restore the backup in one transaction. It looks for a deadlock later than the
+     * clients do, so that they usually lose it. Otherwise it is repeated.
      */
     public void restore() {
-        await().untilAsserted(() -> run(client("pg_restore", "--clean", "--single-transaction", "-d", "postgres",
-                this.directory.resolve("backup").toString())));
+        await().untilAsserted(() -> run(client("pg_restore", "--clean", "--single-transaction", "-d",
+                "dbname=postgres options=-cdeadlock_timeout=5s", this.directory.resolve("backup").toString())));
     }
 
     /** Copy another server's database with this server's {@code pg_dump}. */
