@@ -53,6 +53,9 @@ final class OperationSequence {
     /** The children with an operation that waits for the open transaction. */
     private final Set<Handle> deferred = new HashSet<>();
 
+    /** The receivers of the messages that the open transaction will commit. */
+    private final Set<Handle> receivers = new HashSet<>();
+
     private final List<CompletableFuture<?>> futures = new ArrayList<>();
 
     private final List<String> journal = new ArrayList<>();
@@ -125,6 +128,7 @@ final class OperationSequence {
                 status.setRollbackOnly();
             }
             this.deferred.clear();
+            this.receivers.clear();
             this.inBroker = false;
         });
     }
@@ -171,13 +175,18 @@ final class OperationSequence {
             Operation message = this.inBroker ? Operation.CALL : Operation.SEND;
             possible.addAll(List.of(Operation.CALL, Operation.CALL, message, message));
         }
-        return possible.get(this.random.nextInt(possible.size()));
+        Operation drawn = possible.get(this.random.nextInt(possible.size()));
+        // A stop may overtake an uncommitted message, so the model has no single result.
+        return (drawn == Operation.STOP && this.receivers.contains(child)) ? Operation.START_AFTER_COMMIT : drawn;
     }
 
     private void apply(Operation operation, Handle child, Place place) throws Accounts.Refused {
         long next = ++this.amount;
         CompletableFuture<?> result = execute(operation, child, next);
         this.futures.add(result);
+        if (operation == Operation.SEND && place == Place.COMMITTED) {
+            this.receivers.add(child);
+        }
         boolean waitsForCommit = operation != Operation.CALL && operation != Operation.START;
         if (place == Place.OUTSIDE) {
             result.join();
