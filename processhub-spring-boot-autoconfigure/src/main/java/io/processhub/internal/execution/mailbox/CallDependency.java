@@ -85,8 +85,7 @@ public final class CallDependency {
                     Map.of(DeadlockProbe.CALL_ID, this.id, DeadlockProbe.MESSAGE, message));
         }
         else {
-            this.call.expire();
-            this.call.fail(Reason.OVERLOADED, message);
+            this.call.withdraw(Reason.OVERLOADED, message);
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.processhub.ChildCallException;
@@ -45,6 +46,9 @@ public final class OutgoingCall {
 
     private final AtomicReference<@Nullable Runnable> onEnd = new AtomicReference<>();
 
+    /** Set before the future completes, which happens on another thread. */
+    private final AtomicBoolean hasResult = new AtomicBoolean();
+
     private Map<String, String> context;
 
     private CompletableFuture<@Nullable Object> future = new ReplyFuture();
@@ -77,9 +81,15 @@ public final class OutgoingCall {
         }
     }
 
-    /** Prevent this call from being sent or executed. */
-    void expire() {
-        this.deadline = Time.nanos();
+    /**
+     * Fail this call unless it has a result, and let it expire so that it is neither sent
+     * nor executed.
+     */
+    void withdraw(Reason reason, String text) {
+        if (this.hasResult.compareAndSet(false, true)) {
+            this.deadline = Time.nanos();
+            deliver(CallResult.Failed.of(reason, text));
+        }
     }
 
     /** Estimate how many bytes this call occupies while it waits. */
@@ -155,7 +165,14 @@ public final class OutgoingCall {
         this.executor.execute(() -> this.future.completeExceptionally(new ChildPausedException(this.key)));
     }
 
+    /** Pass a result to the caller, unless the call already has one. */
     public void complete(CallResult outcome) {
+        if (this.hasResult.compareAndSet(false, true)) {
+            deliver(outcome);
+        }
+    }
+
+    private void deliver(CallResult outcome) {
         runEndAction();
         Runnable completion = () -> {
             try {
