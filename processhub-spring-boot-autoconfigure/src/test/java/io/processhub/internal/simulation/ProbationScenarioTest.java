@@ -16,6 +16,7 @@ import io.processhub.RestartPolicy;
 import io.processhub.internal.core.loop.CoordinatorInput;
 import io.processhub.internal.core.migration.ColdSwap;
 import io.processhub.internal.core.migration.HotSwap;
+import io.processhub.internal.core.protocol.Message;
 import io.processhub.internal.core.quorum.LoneVoterArbiter;
 import io.processhub.internal.core.status.SourceStatus;
 import io.processhub.internal.simulation.SimUpstream.Behavior;
@@ -516,15 +517,21 @@ class ProbationScenarioTest {
         assertThat(successor.objection()).isNull();
     }
 
-    @Test
-    void childrenThatHaveBecomeIdleDoNotDelayAHealthyRelease() {
+    @ParameterizedTest
+    @ValueSource(ints = { 0, 2 })
+    void childrenThatHaveBecomeIdleDoNotDelayAHealthyRelease(int offerDelaySeconds) {
+        ChildKey working = ChildKey.of("k7");
         this.simulation.setup().useHeartbeats();
         startRelease(3, 30, 1);
-        this.simulation.upstream().behave((_, key) -> key.value().equals("k7") ? Behavior.WORKS : Behavior.IDLE);
+        this.simulation.upstream().behave((_, key) -> key.equals(working) ? Behavior.WORKS : Behavior.IDLE);
         run(15);
+        this.simulation.network()
+            .delayRule(
+                    (from, _, message) -> (message instanceof Message.LoanOffer && from.active().containsKey(working))
+                            ? Duration.ofSeconds(offerDelaySeconds) : Duration.ZERO);
         SimNode successor = join("2", 1).getFirst();
 
-        run(15);
+        run(15 + offerDelaySeconds);
 
         assertThat(successor.objection()).isNull();
     }

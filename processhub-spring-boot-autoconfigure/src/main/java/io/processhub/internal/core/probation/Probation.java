@@ -154,13 +154,13 @@ public final class Probation {
         Map<String, ProbationStatus> doubted = this.sources.objections(proven, this.triedSources);
         this.doubtedSources = doubted.keySet();
         List<ProbationStatus> objections = new ArrayList<>(doubted.values());
-        this.types.forEach((type, trials) -> (blocked ? trials.block() : trials.advance(offered(type)))
-            .ifPresent(objections::add));
         boolean informed = this.member.membership()
             .others()
             .stream()
             .map(Member::id)
             .allMatch(this.offers::containsKey);
+        this.types.forEach((type, trials) -> (blocked ? trials.block() : trials.advance(offered(type), informed))
+            .ifPresent(objections::add));
         return objections.stream().reduce(ProbationStatus::and).orElse(informed ? null : STARTING);
     }
 

@@ -137,9 +137,11 @@ final class TypeTrials {
     /**
      * Take the next step.
      * @param offers the children on the other members, in the order of preference
+     * @param complete whether every member has made an offer. No trial begins before
+     * that, because a missing offer may hold the best children.
      * @return why the type keeps this member unready, if it does
      */
-    Optional<ProbationStatus> advance(Map<ChildKey, WorkStatus> offers) {
+    Optional<ProbationStatus> advance(Map<ChildKey, WorkStatus> offers, boolean complete) {
         this.loans.keySet().removeIf((key) -> offers.get(key) == WorkStatus.ON_LOAN);
         this.loans.forEach((key, loan) -> loan.check(this.children.get(key), this.view.get(key)));
         loans(Result.FAILED).forEach((key) -> this.returned.putIfAbsent(key, this.member.now()));
@@ -159,7 +161,9 @@ final class TypeTrials {
             cancel();
         }
         else if (!this.passed && this.loans.isEmpty()) {
-            beginIfDue(offers);
+            if (complete) {
+                beginIfDue(offers);
+            }
         }
         else if (!this.passed && loans(Result.OPEN).isEmpty()) {
             conclude(loans(Result.FAILED));
