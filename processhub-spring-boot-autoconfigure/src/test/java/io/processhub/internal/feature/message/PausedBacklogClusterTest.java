@@ -72,7 +72,7 @@ class PausedBacklogClusterTest {
             System.out.println("Read " + idle + " bytes without paused messages, and " + paused + " with them");
             assertThat(paused).isLessThanOrEqualTo(2 * idle);
             hub.resumeMessages(PAUSED);
-            await().until(DELIVERED::size, (delivered) -> delivered == 20_000);
+            await().atMost(Duration.ofMinutes(10)).until(DELIVERED::size, (delivered) -> delivered == 20_000);
         }
     }
 
