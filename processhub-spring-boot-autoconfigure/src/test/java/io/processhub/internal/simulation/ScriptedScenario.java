@@ -205,8 +205,12 @@ enum ScriptedScenario {
     /** The cluster removes a silent member before that member has given up. */
     SILENT_MEMBER_REMOVED_EARLY(CutOffScenarios::silentMemberRemovedEarly),
 
-    /** A healthy member must not stop its children while it evicts a silent one. */
-    SLOW_EVICTION(new DatabaseArbiter(Duration.ofMinutes(2)), CutOffScenarios::otherMemberSilentWhileCommitsAreSlow),
+    /**
+     * A healthy member must not stop its children while it evicts a silent one. Commits
+     * this slow need the {@code lone-outage} that the preset sets.
+     */
+    SLOW_EVICTION(new LoneVoterArbiter(Duration.ofMinutes(2), Duration.ofSeconds(10)),
+            CutOffScenarios::otherMemberSilentWhileCommitsAreSlow),
 
     /** A member that has lost its address must not evict the other one. */
     ADDRESS_LOST(new DatabaseArbiter(Duration.ofMinutes(2)), CutOffScenarios::addressLost);
