@@ -87,10 +87,10 @@ class DashboardStoredDataTest {
             confirm("Erase ada");
             // Longer than the usual timeout of an HTTP request.
             await().atMost(Duration.ofMinutes(2))
-                .until(() -> this.page.text("#toast")
-                    .matches(".*(respond|ada is still running.* (6[2-9]|[7-9]\\d) s).*"));
+                .failFast(() -> assertThat(this.page.count("#toast .bad")).as("error notices").isZero())
+                .until(() -> this.page.text("#toast").matches(".*ada is still running.* (6[2-9]|[7-9]\\d) s.*"));
             this.page.activate("Overview");
-            assertThat(this.page.text("#toast")).doesNotContain("respond").contains("ada is still running");
+            assertThat(this.page.text("#toast")).doesNotContain("did not respond").contains("ada is still running");
             DashboardRepairTest.inspect(this.page, "erasing");
         }
         this.page.awaitText("#toast", "The erasure of ada is complete. Erased 1 entity");
