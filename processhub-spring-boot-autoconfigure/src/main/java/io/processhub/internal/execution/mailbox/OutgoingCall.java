@@ -170,6 +170,10 @@ public final class OutgoingCall {
         if (this.hasResult.compareAndSet(false, true)) {
             deliver(outcome);
         }
+        else {
+            // A call can be withdrawn before its end action is registered.
+            runEndAction();
+        }
     }
 
     private void deliver(CallResult outcome) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
@@ -47,6 +48,15 @@ class CallDependencyTest {
         detectDeadlock();
         completeInReverseOrder();
         assertThat(this.call.future()).isCompletedWithValue("reply");
+    }
+
+    @Test
+    void aCallThatIsDeadlockedBeforeItEntersItsLaneReleasesItsReservation() {
+        AtomicInteger releases = new AtomicInteger();
+        detectDeadlock();
+        this.call.onEnd(releases::incrementAndGet);
+        this.call.fail(Reason.TIMED_OUT, "timed out");
+        assertThat(releases).hasValue(1);
     }
 
     private void detectDeadlock() {
