@@ -536,6 +536,24 @@ class ProbationScenarioTest {
         assertThat(successor.objection()).isNull();
     }
 
+    @Test
+    void brokenReleaseHaltsAlthoughOneOfferIsLateAndTheLenderCrashes() {
+        startRelease(3, 1, 1);
+        List<SimNode> old = List.copyOf(this.simulation.alive());
+        SimNode lender = old.stream().filter((node) -> !node.active().isEmpty()).findFirst().orElseThrow();
+        SimNode late = old.stream().filter((node) -> node != lender).findFirst().orElseThrow();
+        this.simulation.network()
+            .delayRule((from, _, message) -> (message instanceof Message.LoanOffer && from == late)
+                    ? Duration.ofSeconds(8) : Duration.ZERO);
+        SimNode broken = joinBroken("2", Behavior.THROWS);
+
+        run(4);
+        this.simulation.crash(lender);
+        run(30);
+
+        assertThat(broken.objection()).contains("has failed its trial");
+    }
+
     @Tag("long")
     @Test
     void healthyReleaseWithASlowFirstHeartbeatBecomesReady() {

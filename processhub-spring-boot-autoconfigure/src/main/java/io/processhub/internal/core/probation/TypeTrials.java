@@ -137,8 +137,8 @@ final class TypeTrials {
     /**
      * Take the next step.
      * @param offers the children on the other members, in the order of preference
-     * @param complete whether every member has made an offer. No trial begins before
-     * that, because a missing offer may hold the best children.
+     * @param complete whether every member has made an offer. Until then, only a working
+     * child begins a trial, because a missing offer may hold better ones than the rest.
      * @return why the type keeps this member unready, if it does
      */
     Optional<ProbationStatus> advance(Map<ChildKey, WorkStatus> offers, boolean complete) {
@@ -161,7 +161,7 @@ final class TypeTrials {
             cancel();
         }
         else if (!this.passed && this.loans.isEmpty()) {
-            if (complete) {
+            if (complete || offers.containsValue(WorkStatus.WORKING)) {
                 beginIfDue(offers);
             }
         }
