@@ -554,6 +554,20 @@ class ProbationScenarioTest {
         assertThat(broken.objection()).contains("has failed its trial");
     }
 
+    @Test
+    void takeoverOfAReturnedChildDoesNotProlongItsNextTrial() {
+        this.simulation.upstream().setBuildTime(Duration.ofSeconds(2));
+        startRelease(3, 1, 1);
+        SimNode broken = joinBroken("2", Behavior.THROWS);
+        run(70);
+        List<SimNode> holders = this.simulation.alive().stream().filter((node) -> !node.active().isEmpty()).toList();
+
+        this.simulation.crash(holders.getFirst());
+        run(20);
+
+        assertThat(downSeconds(200, 1, broken)).isBetween(1, 45);
+    }
+
     @Tag("long")
     @Test
     void healthyReleaseWithASlowFirstHeartbeatBecomesReady() {
@@ -626,7 +640,8 @@ class ProbationScenarioTest {
         startRelease(1, 30, 1);
         SimNode old = this.simulation.alive().getFirst();
         SimNode broken = joinBroken("2", Behavior.THROWS);
-        run(12);
+        run(20);
+        assertThat(broken.objection()).contains("has failed its trial");
 
         old.signal(cordoned ? new CoordinatorInput.Cordon(true) : new CoordinatorInput.PauseMoves(true));
 

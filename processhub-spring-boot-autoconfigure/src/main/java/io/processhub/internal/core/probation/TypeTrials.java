@@ -58,6 +58,9 @@ final class TypeTrials {
     /** The children that have failed here, and when. */
     private final Map<ChildKey, Instant> returned = new TreeMap<>();
 
+    /** When each returned child was last seen running on another member. */
+    private final Map<ChildKey, Instant> ranAt = new TreeMap<>();
+
     /**
      * The longest time for which a returned child was down elsewhere. If every move costs
      * that much, it is no fault of this member.
@@ -145,12 +148,7 @@ final class TypeTrials {
         this.loans.keySet().removeIf((key) -> offers.get(key) == WorkStatus.ON_LOAN);
         this.loans.forEach((key, loan) -> loan.check(this.children.get(key), this.view.get(key)));
         loans(Result.FAILED).forEach((key) -> this.returned.putIfAbsent(key, this.member.now()));
-        this.returned.forEach((key, since) -> {
-            if ((offers.get(key) == WorkStatus.DOWN || offers.get(key) == WorkStatus.STARTING)
-                    && !this.member.hasElapsed(FIRST_PAUSE, since)) {
-                this.recovery = Collections.max(List.of(this.recovery, Duration.between(since, this.member.now())));
-            }
-        });
+        this.returned.forEach((key, since) -> measureRecovery(key, since, offers.get(key)));
         // After two failed trials, an outage no longer excuses the type.
         if (!this.loans.isEmpty() || isStranding() || offers.values().stream().anyMatch(WorkStatus::counts)
                 || (this.failedTrials >= 2 && offers.containsValue(WorkStatus.DOWN))) {
@@ -169,6 +167,17 @@ final class TypeTrials {
             conclude(loans(Result.FAILED));
         }
         return objection(describeNextStep());
+    }
+
+    private void measureRecovery(ChildKey key, Instant returnedAt, @Nullable WorkStatus status) {
+        if (status == WorkStatus.WORKING || status == WorkStatus.QUIET) {
+            this.ranAt.put(key, this.member.now());
+        }
+        else if ((status == WorkStatus.DOWN || status == WorkStatus.STARTING)
+                && !this.member.hasElapsed(FIRST_PAUSE, returnedAt)) {
+            Duration down = Duration.between(this.ranAt.getOrDefault(key, returnedAt), this.member.now());
+            this.recovery = Collections.max(List.of(this.recovery, down));
+        }
     }
 
     private boolean isStranding() {
@@ -191,6 +200,7 @@ final class TypeTrials {
         Duration tolerance = TOLERANCE.multipliedBy(1L << this.failedTrials).plus(this.recovery.multipliedBy(2));
         selected.stream().limit(LOANS).forEach((key) -> this.loans.put(key, new Loan(this.member, tolerance)));
         this.returned.keySet().retainAll(down);
+        this.ranAt.keySet().retainAll(down);
     }
 
     /** Select the failed children if they work again, and otherwise the best ones. */
