@@ -49,7 +49,8 @@ class PresetSoakIT {
             platform.limitCpu(0.5);
             platform.deploy(MEMBERS);
             platform.warmUp(Mix.WRITES_AND_TRANSACTIONS);
-            platform.startAllRanges();
+            // The children can still be moving to the member that became ready last.
+            check(platform, "start of all ranges", true, platform::startAllRanges);
             long end = System.nanoTime() + DURATION.toNanos();
             while (System.nanoTime() - end < 0) {
                 disturb(platform, standby);
